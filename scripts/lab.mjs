@@ -113,11 +113,11 @@ const slowParts = {
     await (await lab('subjects/git/git-server.js')).ensureGitLayers();
   },
   'apps-miniflux|/upgrade-': () => script('programs/miniflux.mjs'),
-  'upgrade-skipping': async () => {
+  'upgrade-older-cluster': async () => {
     const { releasedPackages, releaseBeforeLast } = await lab('cluster/released-packages.js');
     await releasedPackages(releaseBeforeLast);
   },
-  'upgrade-last|(requests|teams|engine)-upgrade|requests-drain|engine-idle': async () =>
+  'upgrade-(last|older)|(requests|teams|engine)-upgrade|requests-drain|engine-idle': async () =>
     (await lab('cluster/released-packages.js')).releasedPackages(),
   'operate-export|busy-collector': () => script('programs/otel-collector.mjs', '--install'),
 };

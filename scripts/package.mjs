@@ -91,6 +91,7 @@ async function make(digest) {
     execFileSync(process.execPath, ['scripts/generate/blueprints.mjs'], { cwd: root, stdio: 'inherit' });
   // It needs the npm packages, which a fresh clone gets only above.
   const { stageAgent, stageCommand, stageController } = await import('./package/stages.mjs');
+  const { previousRelease } = await import('../packages/common/dist/base/version.js');
   const licenseKeys = await readLicenseKeys();
   console.log(licenseKeys.summary);
   const staging = join(out, 'staging');
@@ -104,7 +105,7 @@ async function make(digest) {
   const built = [];
   for (const stage of [stageCommand, stageAgent, stageController]) {
     const { name, tree } = await stage({ directory: staging, version, licenseKeys: licenseKeys.text, built });
-    built.push(buildDeb({ name, tree, version, date, out }));
+    built.push(buildDeb({ name, tree, version, previousRelease, date, out }));
     console.log(built.at(-1));
     if (withRpm) console.log(buildRpm({ name, tree, version, date, out }));
   }

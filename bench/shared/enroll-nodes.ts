@@ -12,7 +12,6 @@ import {
   parseJoinToken,
   ShoalError,
   services,
-  version,
 } from '@shoal/common';
 import type { NodeIdentity } from '../../packages/agent/src/trust/enroll/stored-identity.js';
 
@@ -39,7 +38,7 @@ export async function* enrollNodes(
   const { keyPem, csrPem } = await createKeyAndCsr();
   for (const node of nodes) {
     const paced = delay(1000 / linksPerSecond);
-    const request = { secret, clusterId, node, site: 'default', csrPem, agentVersion: version };
+    const request = { secret, clusterId, node, site: 'default', csrPem, agentVersion: 'bench' };
     yield identityOf(await enroll(client, request), keyPem, Date.now());
     await paced;
   }

@@ -13,8 +13,9 @@ import {
 } from 'node:fs';
 import { join } from 'node:path';
 import { root } from './repository.mjs';
+import { debianFile } from './rpm-scripts.mjs';
 
-const maintainerScripts = ['preinst', 'postinst', 'prerm', 'postrm'];
+const maintainerScripts = ['postinst', 'prerm', 'postrm'];
 const architectures = { x64: 'amd64', arm64: 'arm64' };
 
 /** `1.2.0-rc.1` → `1.2.0~rc.1`, which Debian sorts before `1.2.0`. */
@@ -24,13 +25,13 @@ export function debianVersion(version) {
 }
 
 /** Makes one .deb of a staged tree and the files in deploy/debian/<name>. Returns its path. */
-export function buildDeb({ name, tree, version, date, out }) {
+export function buildDeb({ name, tree, version, previousRelease, date, out }) {
   const architecture = architectures[process.arch];
   if (architecture === undefined) throw new Error(`no Debian architecture known for "${process.arch}"`);
   const overrides = join(root, 'deploy/debian', name, 'lintian-overrides');
   if (existsSync(overrides)) cpSync(overrides, join(tree, 'usr/share/lintian/overrides', name));
   const files = filesBelow(tree, '');
-  writeControl({ name, tree, version, architecture, files });
+  writeControl({ name, tree, version, previousRelease, architecture, files });
   settle(tree, date);
   const deb = join(out, `${name}_${version}_${architecture}.deb`);
   // Debian's policy allows gzip and xz. With xz, each host would take seconds longer to unpack Node.js.
@@ -41,7 +42,7 @@ export function buildDeb({ name, tree, version, date, out }) {
   return deb;
 }
 
-function writeControl({ name, tree, version, architecture, files }) {
+function writeControl({ name, tree, version, previousRelease, architecture, files }) {
   const source = join(root, 'deploy', 'debian', name);
   const target = join(tree, 'DEBIAN');
   mkdirSync(target, { mode: 0o755 });
@@ -57,6 +58,9 @@ function writeControl({ name, tree, version, architecture, files }) {
     .filter((path) => !path.startsWith('etc/'))
     .map((path) => `${md5(join(tree, path))}  ${path}\n`);
   writeFileSync(join(target, 'md5sums'), sums.join(''));
+  const check = debianFile('.', 'previous-release.sh').replaceAll('@PREVIOUS@', previousRelease);
+  const own = debianFile(name, 'preinst')?.replace('#!/bin/sh\nset -e\n', '') ?? '';
+  writeFileSync(join(target, 'preinst'), check + own, { mode: 0o755 });
   for (const script of maintainerScripts.filter((file) => existsSync(join(source, file)))) {
     writeFileSync(join(target, script), readFileSync(join(source, script)), { mode: 0o755 });
   }

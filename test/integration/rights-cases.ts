@@ -177,6 +177,7 @@ export const cases: Readonly<Record<string, Case>> = {
   },
   'service.files': {
     aim: ({ node, service }) => ({ name: service, node }),
+    fails: /^application-agent-too-old$/,
   },
   ...each('task.list task.runs', { aim: ({ service }) => ({ service }), names: 'service' }),
   'task.get': {
@@ -298,6 +299,7 @@ export const cases: Readonly<Record<string, Case>> = {
   'upgrade.write': failing(/^upgrade-/, { name: 'shoal.deb', bytes: 1, signature: '{}' }),
   'upgrade.add': failing(/^upgrade-/, { packages: [{ name: 'shoal.deb', bytes: 1, signature: '{}' }] }),
   'upgrade.start': failing(/^(upgrade|maintenance)-/, { version: '0.0.1' }),
+  'upgrade.undo': failing(/^upgrade-/),
   ...each('license.preview license.install', failing(/^license-/, { text: 'no license' })),
   'license.remove': failing(/^license-/, { id: 'none' }),
   ...each('gossip-key.install gossip-key.rotate gossip-key.abort', failing(/gossip|rotation/)),

@@ -180,9 +180,17 @@ export async function openCore(deps: CoreDeps, stops: ShutdownStack): Promise<Co
   stops.add('step events', () => stepEvents.stop());
   stops.add('gossip keys', () => gossipKeys.stop());
   const queue = new SerialQueue();
-  const defaults = new ClusterDefaults(store, config.apply);
+  const defaults = new ClusterDefaults({
+    store,
+    configured: config.apply,
+    specified: async () =>
+      rollouts.wanted > 0
+        ? (await manifests.content(rollouts.wanted)).spec.network?.privateAddresses
+        : undefined,
+  });
   await defaults.load();
-  const rollouts = new Rollouts({
+  const { apply } = defaults;
+  const rollouts: Rollouts = new Rollouts({
     store,
     revisions,
     manifests,
@@ -192,9 +200,7 @@ export async function openCore(deps: CoreDeps, stops: ShutdownStack): Promise<Co
     stepEvents,
     events,
     queue,
-    get limit() {
-      return defaults.get('parallelRollouts');
-    },
+    limit: apply.parallelRollouts,
     checkStart: (state) => maintenance.checkRollout(state),
     logger,
   });
@@ -208,14 +214,7 @@ export async function openCore(deps: CoreDeps, stops: ShutdownStack): Promise<Co
     rollouts,
     manifests,
   });
-  const strictness = {
-    get changedAnswers() {
-      return defaults.get('changedAnswers');
-    },
-    get brokenAnswers() {
-      return defaults.get('brokenAnswers');
-    },
-  };
+  const strictness = { changedAnswers: apply.changedAnswers, brokenAnswers: apply.brokenAnswers };
   const maintenance: Maintenance = new Maintenance({
     ...deps,
     nodes,
@@ -232,12 +231,8 @@ export async function openCore(deps: CoreDeps, stops: ShutdownStack): Promise<Co
     rollouts,
     queue,
     strictness,
-    get brokenCallers() {
-      return defaults.get('brokenCallers');
-    },
-    get restoresApplications() {
-      return defaults.get('restoreApplications');
-    },
+    brokenCallers: apply.brokenCallers,
+    restoresApplications: apply.restoreApplications,
     restore: (undo) => specChanges.undo(undo),
     wake: () => driver.wake(),
     logger,
@@ -283,9 +278,7 @@ export async function openCore(deps: CoreDeps, stops: ShutdownStack): Promise<Co
     revisions,
     manifests,
     nodes,
-    get unconfirmed() {
-      return defaults.get('unconfirmed');
-    },
+    unconfirmed: apply.unconfirmed,
   });
   const secretsInUse = (): Promise<SecretsInUse> => {
     const inUse = [rollouts.wanted, rollouts.head.active].filter((revision) => revision > 0);
@@ -320,7 +313,7 @@ export async function openCore(deps: CoreDeps, stops: ShutdownStack): Promise<Co
     releases,
     blueprints: () => library.current(),
     releasedHashes: () => library.releasedHashes(),
-    isKept: (blueprint) => defaults.get('keepBlueprints') && library.isBuiltin(blueprint),
+    isKept: (blueprint) => apply.keepBlueprints && library.isBuiltin(blueprint),
   });
   const serviceEdits = new ServiceEdits({ taskRuns, revisions, manifests, rollouts, nodes });
   const planner = new SpecPlanner({

@@ -121,7 +121,7 @@ network.port: { description: The tunnel's UDP port on each node., default: 9894 
 network.mtu:
   description: The largest packet in the tunnel, in bytes. The network must carry 60 more, or 80 with IPv6.
   default: 1380
-network.privateAddresses: Nodes of one site that are behind NAT reach each other at their private addresses. By default true, except in clusters that were created before 0.4.0.
+network.privateAddresses: Nodes of one site that are behind NAT reach each other at their private addresses. By default true; `shoal settings defaults` shows if an upgrade has left it off.
 signingKeys: "Sets of keys that sign tokens, by name. Parameters refer to them as { signingKey: NAME }."
 signingKeys.*.algorithm:
   description: The algorithm that signs tokens. Changing it starts a rotation.

@@ -37,13 +37,13 @@ blueprints:
   description: Directories with your own blueprints, which are offered in addition to the built-in ones.
   examples: [[/etc/shoal/blueprints]]
 apply: How strictly the controller treats risky changes of the spec.
-apply.unconfirmed: "What happens if a change removes running services or reverts other people's changes, and nobody has confirmed it. `stop` refuses the change, and `warn` applies it with a warning. Default: `stop`, but `warn` in clusters that were created before this setting existed."
-apply.keepBlueprints: "Whether a service keeps its version of a built-in blueprint until `shoal blueprint update`. With `false`, applying a whole spec updates all services. Default: `true`, but `false` in clusters that were created before this setting existed."
-apply.parallelRollouts: "How many rollouts of different services change nodes at once. Others wait in a queue. Default: 20 in clusters created with version 0.4 or later, otherwise 1."
-apply.restoreApplications: "Whether Shoal looks for the data of an `app` or `container` that goes bad after its rollout, and restores the previous version if there is none. With `false`, every `app` counts as having data, and a `container` only if it has a volume. Default: `true`, but `false` in clusters that were created before this setting existed."
-apply.brokenAnswers: "What happens if a change makes responses unusable although their status is 2xx, as with an empty page. `stop` fails the rollout, and `warn` continues with a warning. Default: `stop`, but `warn` in clusters that were created before this setting existed."
-apply.brokenCallers: "What happens if the callers of a service get worse when its new version answers them. `stop` fails the rollout, and `warn` continues with a warning. Default: `stop`, but `warn` in clusters that were created before this setting existed."
-apply.changedAnswers: "What happens if a change turns 2xx responses into 3xx or 4xx. `stop` fails the rollout, and `warn` continues with a warning. Default: `stop`, but `warn` in clusters that were created before this setting existed."
+apply.unconfirmed: "What happens if a change removes running services or reverts other people's changes, and nobody has confirmed it. `stop` refuses the change, and `warn` applies it with a warning. Default: `stop`."
+apply.keepBlueprints: "Whether a service keeps its version of a built-in blueprint until `shoal blueprint update`. With `false`, applying a whole spec updates all services. Default: `true`."
+apply.parallelRollouts: "How many rollouts of different services change nodes at once. Others wait in a queue. Default: 20."
+apply.restoreApplications: "Whether Shoal looks for the data of an `app` or `container` that goes bad after its rollout, and restores the previous version if there is none. With `false`, every `app` counts as having data, and a `container` only if it has a volume. Default: `true`."
+apply.brokenAnswers: "What happens if a change makes responses unusable although their status is 2xx, as with an empty page. `stop` fails the rollout, and `warn` continues with a warning. Default: `stop`."
+apply.brokenCallers: "What happens if the callers of a service get worse when its new version answers them. `stop` fails the rollout, and `warn` continues with a warning. Default: `stop`."
+apply.changedAnswers: "What happens if a change turns 2xx responses into 3xx or 4xx. `stop` fails the rollout, and `warn` continues with a warning. Default: `stop`."
 images: Restrictions on container images.
 images.allowedRegistries:
   description: "The registries from which specs may use images. Include the port if image names have one. An empty list allows only images from `shoal image add`. Default: all registries."

@@ -1,5 +1,13 @@
 import { execFileSync } from 'node:child_process';
-import { chmodSync, linkSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import {
+  chmodSync,
+  copyFileSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
 import { join } from 'node:path';
 import { cacheDirectory } from '../machine/base.js';
 import { makePackages, packageFiles, type ShoalPackage } from './shoal.js';
@@ -16,18 +24,21 @@ export interface Fault {
   readonly edit: (text: string) => string;
 }
 
-/** Makes the build `good`, and one for each fault. Returns their directory, which the caller removes. */
-export async function makeBuilds(faults: Readonly<Record<string, Fault>>): Promise<string> {
+/**
+ * Makes a build for each fault, from the packages in `source`. Without that, it first makes the build `good`. Returns their
+ * directory, which the caller removes.
+ */
+export async function makeBuilds(faults: Readonly<Record<string, Fault>>, source?: string): Promise<string> {
   const directory = mkdtempSync(join(cacheDirectory(), 'packages-'));
   chmodSync(directory, 0o755);
-  const good = join(directory, 'good');
-  await makePackages(nextVersion, good);
+  const good = source ?? join(directory, 'good');
+  if (source === undefined) await makePackages(nextVersion, good);
   for (const [build, fault] of Object.entries(faults)) {
     mkdirSync(join(directory, build));
     for (const file of packageFiles(good, 'shoal', 'shoal-agent', 'shoal-controller')) {
-      const [source, target] = [join(good, file), join(directory, build, file)];
-      if (file.startsWith(`${fault.name}_`)) repack(source, target, fault);
-      else linkSync(source, target);
+      const [from, target] = [join(good, file), join(directory, build, file)];
+      if (file.startsWith(`${fault.name}_`)) repack(from, target, fault);
+      else copyFileSync(from, target);
     }
   }
   return directory;

@@ -6,5 +6,7 @@ setup: |
   END
   shoal apply cluster.yaml
 skip:
-  Upgrade the controller and the agents: needs a cluster of 0.3.0, as in the lab's upgrade-last-release
-  Check the cluster: needs a cluster of 0.3.0, as in the lab's upgrade-last-release
+  Upgrade the controller and the agents: needs a cluster of the previous release, as in the lab's upgrade-last-release
+  Update blueprints with known faults: needs an upgraded cluster, as in the lab's upgrade-older-cluster
+  Return the controller: needs a failed upgrade, as in the lab's upgrade-older-cluster
+  Check the cluster: needs a cluster of the previous release, as in the lab's upgrade-older-cluster

@@ -7,7 +7,7 @@ const words: readonly (readonly [RolloutNodeStatus, string])[] = [
   ['undoing', 'rolling back'],
   ['undone', 'rolled back'],
   ['failed', 'failed'],
-  ['offline', 'skipped'],
+  ['offline', 'offline'],
   ['pending', 'waiting'],
   ['untouched', 'untouched'],
 ];

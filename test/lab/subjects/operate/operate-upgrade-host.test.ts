@@ -66,15 +66,9 @@ t.before(async () => {
       file: 'DEBIAN/control',
       edit: (text) => text.replace('Depends: ', '$&socat, '),
     },
-    // The packages of version 0.1.0 depend on exactly their own version.
-    released: {
-      name: 'shoal-agent',
-      file: 'DEBIAN/control',
-      edit: (text) => text.replace('shoal (>=', 'shoal (=').replaceAll(nextVersion, '0.1.0'),
-    },
   });
   lab = await createLab({
-    hosts: ['both', 'old'],
+    hosts: ['both'],
     binds: { [packagesMount]: packagesDirectory(), [buildsMount]: builds },
   });
   host = lab.host('both');
@@ -97,20 +91,9 @@ t.teardown(async () => {
   rmSync(builds, { recursive: true, force: true });
 });
 
-t.test('installing only a newer shoal keeps shoal-agent, also that of version 0.1.0', async (t) => {
-  const old = lab.host('old');
-  await old.exec(
-    `apt-get -qy install ${packagesMount}/shoal_*.deb ${buildsMount}/released/shoal-agent_*.deb`,
-    { timeoutMs: 240_000 },
-  );
-  const alone = `install ${buildsMount}/good/shoal_*.deb`;
-  await old.exec(`apt-get -qy ${alone}`, { timeoutMs: 240_000 });
-  t.match((await old.exec('dpkg -s shoal-agent')).stdout, 'Status: install ok installed');
-  t.match((await old.exec('shoal version')).stdout, nextVersion);
-  t.match(
-    (await host.exec(`apt-get --simulate ${alone}`)).stdout,
-    '1 upgraded, 0 newly installed, 0 to remove',
-  );
+t.test('installing only a newer shoal keeps shoal-agent', async (t) => {
+  const { stdout } = await host.exec(`apt-get --simulate install ${buildsMount}/good/shoal_*.deb`);
+  t.match(stdout, '1 upgraded, 0 newly installed, 0 to remove');
 });
 
 t.test("the controller's user can only ask for a newer version that root has staged", async (t) => {

@@ -90,7 +90,7 @@ t.test('a 200 that a visitor can not use is refused, unless that is accepted or 
       policies.map((policy) => rehearse(good, { ...good, ...change }, [{}], policy)),
     );
     t.match(strict?.text, new RegExp(`^problem,.*${words}`));
-    t.match(lenient?.text, new RegExp(`\nwarning,.*${words}.*enable apply.brokenAnswers`));
+    t.match(lenient?.text, new RegExp(`\nwarning,.*${words}.*remove "apply.brokenAnswers`));
     t.match(accepted?.text, words === 'broke off' ? /^problem/ : /^found.*$/);
   });
   await Promise.all(checks);

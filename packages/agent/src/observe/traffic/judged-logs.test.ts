@@ -74,7 +74,7 @@ t.test("broken bodies show in both load balancers' logs", (t) => {
     t.match(verdict(seen), new RegExp(`^fail: .*${words}`));
     t.match(
       verdict(seen, { brokenAnswers: 'warn' }),
-      new RegExp(`^pass: .*${words}.*enable apply.brokenAnswers`),
+      new RegExp(`^pass: .*${words}.*remove "apply.brokenAnswers`),
     );
     t.match(verdict(seen, { accepted: ['/orders'] }), words.includes('broke') ? /^fail/ : /^pass/);
   }
@@ -109,7 +109,7 @@ t.test('a few requests that keep hanging fail a change, also those of a form', (
     t.equal(verdict(windows(route, some, 12)), 'watch');
     const seen = windows(route, some, 30);
     t.match(verdict(seen), /^fail: 30 of 300 requests for \w+ \/orders\/\{id\} hung .* 0 of 600 took over/);
-    t.match(verdict(seen, { brokenAnswers: 'warn' }), /^pass: .* 30 hung.*enable apply.brokenAnswers/);
+    t.match(verdict(seen, { brokenAnswers: 'warn' }), /^pass: .* 30 hung.*remove "apply.brokenAnswers/);
     t.match(verdict(seen, { accepted: ['/orders'] }), /^pass/);
     t.match(verdict(windows(some, some, 30)), /^pass/, 'as many as before');
   }

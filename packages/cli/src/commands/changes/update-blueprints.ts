@@ -1,4 +1,4 @@
-import { type Plan, ShoalError } from '@shoal/common';
+import { type BlueprintUpdate, type OperationInput, type Plan, ShoalError } from '@shoal/common';
 import type { Command } from 'commander';
 import { stepsText, updatesText } from '../../tasks/upgrade/text.js';
 import { action, type CommandContext } from '../../terminal/context.js';
@@ -15,10 +15,46 @@ interface UpdateFlags {
   readonly yes?: boolean;
 }
 
+type Selection = OperationInput<'release.plan-update'>;
+
 const hour = 3_600_000;
 
 function summary(plan: Plan, paint: Palette): string {
   return `${warningLines(plan.warnings, paint)}\n${nodesSummary(plan.nodes, paint)}`;
+}
+
+/**
+ * Asks the nodes what an update would restart, and prints that.
+ * @throws ShoalError `dry-run-refused`
+ */
+export async function previewUpdate(context: CommandContext, chosen: Selection): Promise<Plan> {
+  const plan = await context.withClient((client) => client.call('release.plan-update', chosen), {
+    timeoutMs: 300_000,
+  });
+  if (plan.blueprints.length === 0) return plan;
+  context.progress((paint) =>
+    context.verbose ? planText(plan, paint, { onNodes: true }) : summary(plan, paint),
+  );
+  if (plan.nodes.some(isRefused))
+    throw new ShoalError('dry-run-refused', 'Nothing was updated, because nodes would refuse it');
+  return plan;
+}
+
+/** Backs up the databases among these services, updates all of them, and follows the rollout. */
+export async function runUpdate(
+  context: CommandContext,
+  updates: readonly BlueprintUpdate[],
+  flags: Pick<UpdateFlags, 'backup' | 'detach'>,
+): Promise<void> {
+  const { backup } = flags;
+  const databases = updates.filter(({ needsBackup }) => backup && needsBackup);
+  if (databases.length > 0)
+    context.progress(() => `Backing up ${databases.map(({ service }) => service).join(', ')} ...\n`);
+  const services = updates.map(({ service }) => service);
+  const applied = await context.withClient((client) => client.call('release.update', { services, backup }), {
+    timeoutMs: 300_000 + databases.length * hour,
+  });
+  await context.withClient((client) => followApplied(context, client, applied, flags));
 }
 
 async function update(context: CommandContext, names: string[], flags: UpdateFlags): Promise<void> {
@@ -27,26 +63,15 @@ async function update(context: CommandContext, names: string[], flags: UpdateFla
   const { updates, steps } = pending;
   if (updates.length === 0) return context.show(pending, () => 'The blueprints are up to date.\n');
   context.progress(() => `${updatesText(updates)}${steps.length > 0 ? `\n${stepsText(steps)}` : ''}`);
-  const plan = await context.withClient((client) => client.call('release.plan-update', chosen), {
-    timeoutMs: 300_000,
-  });
+  const plan = await previewUpdate(context, chosen);
   if (plan.blueprints.length === 0) return context.show(pending, () => 'Nothing to update.\n');
-  context.progress((paint) =>
-    context.verbose ? planText(plan, paint, { onNodes: true }) : summary(plan, paint),
-  );
-  if (plan.nodes.some(isRefused))
-    throw new ShoalError('dry-run-refused', 'Nothing was updated, because nodes would refuse it');
   if (flags.dryRun) return context.show({ ...pending, plan }, () => '');
   if (!flags.yes) await confirm('Update these services?');
-  const { backup } = flags;
-  const databases = updates.filter(({ needsBackup, isPinned }) => backup && needsBackup && !isPinned);
-  if (databases.length > 0)
-    context.progress(() => `Backing up ${databases.map(({ service }) => service).join(', ')} ...\n`);
-  const services = plan.blueprints.map(({ service }) => service);
-  const applied = await context.withClient((client) => client.call('release.update', { services, backup }), {
-    timeoutMs: 300_000 + databases.length * hour,
-  });
-  await context.withClient((client) => followApplied(context, client, applied, flags));
+  await runUpdate(
+    context,
+    updates.filter(({ isPinned }) => !isPinned),
+    flags,
+  );
 }
 
 /** `shoal blueprint update`. */

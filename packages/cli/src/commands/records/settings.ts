@@ -50,7 +50,7 @@ async function enable(context: CommandContext, given: string[], { all }: { all?:
 export function addSettingsCommands(program: Command): void {
   const settings = program
     .command('settings')
-    .description('Set up alerts, backups, single sign-on and safer defaults without a restart')
+    .description('Set up alerts, backups and single sign-on without a restart, and show the safety settings')
     .addHelpText('after', note);
   settings
     .command('show')
@@ -79,7 +79,7 @@ export function addSettingsCommands(program: Command): void {
     .action(action((context, name: SettingsName) => set(context, name, {})));
   settings
     .command('defaults')
-    .description("List the safer defaults of new clusters, and show which of them this cluster doesn't have")
+    .description('List the safety settings with their values')
     .action(
       action(async (context) =>
         context.show(
@@ -90,7 +90,7 @@ export function addSettingsCommands(program: Command): void {
     );
   settings
     .command('enable')
-    .description('Turn on safer defaults in an older cluster')
+    .description('Turn on a default that an upgrade has left off')
     .argument('[name...]', 'From "shoal settings defaults"')
     .option('--all', 'Turn on all of them')
     .action(action(enable));

@@ -1,7 +1,6 @@
 import { hostname } from 'node:os';
 import {
   checkAccepted,
-  compareVersions,
   noPackageKeyWarning,
   packageFileName,
   packageKeysFile,
@@ -10,31 +9,32 @@ import {
   ShoalError,
   type StagedPackageView,
   stagedDirectory,
-  type UpgradePlanView,
   upgradeSummary,
   version,
 } from '@shoal/common';
 import type { Command } from 'commander';
 import type { ControllerClient } from '../../client/client.js';
 import { checkCluster } from '../../tasks/upgrade/check-cluster.js';
+import { skippedRelease } from '../../tasks/upgrade/cluster-steps.js';
 import { followUpgrade } from '../../tasks/upgrade/follow-upgrade.js';
 import { receivePackages } from '../../tasks/upgrade/receive-packages.js';
 import { stagePackages } from '../../tasks/upgrade/stage-packages.js';
-import { planText, stepsText, updatesText, versionsText } from '../../tasks/upgrade/text.js';
+import { planText, stepsText, versionsText } from '../../tasks/upgrade/text.js';
 import { uploadPackages } from '../../tasks/upgrade/upload-packages.js';
 import { action, type CommandContext } from '../../terminal/context.js';
 import { confirm } from '../../terminal/output/confirm.js';
 import { batchSize } from '../../terminal/output/maintenance.js';
 import { addUpgradeKeyCommands } from './upgrade-keys.js';
+import { type OfferFlags, offerUpdates } from './upgrade-offer.js';
+import { addUpgradeUndoCommand } from './upgrade-undo.js';
 
-interface UpgradeFlags {
+interface UpgradeFlags extends OfferFlags {
   readonly batch?: number | string;
   /** Seconds. */
   readonly timeout?: number;
   readonly accept?: readonly string[];
   readonly dryRun?: boolean;
   readonly detach?: boolean;
-  readonly yes?: boolean;
 }
 
 const note = `
@@ -95,35 +95,21 @@ async function show(context: CommandContext, client: ControllerClient, hasFailed
   );
 }
 
-async function showNextSteps(context: CommandContext, client: ControllerClient): Promise<void> {
-  if (context.json) return;
-  // The upgrade has succeeded, also if the caller may not ask these.
-  const { updates = [] } = (await client.call('release.list-updates', {}).catch(() => undefined)) ?? {};
-  const { defaults = [] } = (await client.call('setting.list-defaults', {}).catch(() => undefined)) ?? {};
-  const off = defaults.filter(({ state }) => state === 'off').length;
-  if (updates.length > 0)
-    context.print(
-      `\nThese services still have their old blueprints:\n${updatesText(updates)}\nTo update them: shoal blueprint update\n`,
-    );
-  if (off > 0)
-    context.print(
-      `To see ${off} safer defaults that this cluster doesn't have yet: shoal settings defaults\n`,
-    );
+/** A controller that is too old wouldn't run the new version's checks. */
+async function checkRelease(client: ControllerClient): Promise<void> {
+  const skipped = skippedRelease((await client.call('upgrade.get', {})).controller);
+  if (skipped) throw new ShoalError('upgrade-impossible', skipped.text);
 }
 
-/** Older controllers don't run the checks of the staged version. */
-const runsChecks = ({ from }: UpgradePlanView): boolean => compareVersions(from, '0.4.0') >= 0;
-
-async function planWithSteps(client: ControllerClient): Promise<UpgradePlanView> {
-  const plan = await client.call('upgrade.plan', {});
-  return runsChecks(plan) || plan.from === plan.to ? plan : { ...plan, steps: await checkCluster(client) };
-}
-
-async function follow(context: CommandContext, client: ControllerClient): Promise<void> {
+async function follow(
+  context: CommandContext,
+  client: ControllerClient,
+  flags: OfferFlags = { yes: true },
+): Promise<void> {
   const ended = await followUpgrade(context, client);
   context.progress(() => '\n');
   await show(context, client, ended.status !== 'succeeded');
-  if (ended.status === 'succeeded') return showNextSteps(context, client);
+  if (ended.status === 'succeeded') return offerUpdates(context, flags);
   if (ended.status === 'aborted') {
     throw new ShoalError('maintenance-aborted', upgradeSummary(ended), {
       hint: 'To continue: shoal upgrade',
@@ -141,15 +127,20 @@ async function upgrade(context: CommandContext, files: string[], flags: UpgradeF
       hint: 'Stage them first: shoal upgrade add FILE...',
     });
   }
+  if (flags.updateBlueprints && (dryRun || detach))
+    throw new ShoalError('argument-invalid', "--update-blueprints doesn't work with --dry-run or --detach");
+  await context.withClient(checkRelease);
   if (files.length > 0) await stage(context, files);
   await context.withClient(
     async (client) => {
-      const plan = await planWithSteps(client);
+      const plan = await client.call('upgrade.plan', {});
       for (const warning of plan.warnings ?? []) context.progress(() => `warning: ${warning}\n`);
       if (dryRun) return context.show(plan, planText);
       context.progress(() => `${planText(plan)}\n`);
       if (plan.from === plan.to && plan.nodes.every(({ status }) => status !== 'pending')) {
-        return context.json ? await show(context, client) : context.print('Nothing to upgrade.\n');
+        if (context.json) await show(context, client);
+        else context.print('Nothing to upgrade.\n');
+        return offerUpdates(context, flags);
       }
       checkAccepted(plan.steps ?? [], accept);
       if (!yes) await confirm(`Upgrade the cluster to version ${plan.to}?`);
@@ -157,10 +148,10 @@ async function upgrade(context: CommandContext, files: string[], flags: UpgradeF
         version: plan.to,
         ...(batch === undefined ? {} : { batch: String(batch) }),
         ...(timeout === undefined ? {} : { timeoutSeconds: timeout }),
-        ...(accept.length > 0 && runsChecks(plan) && { accept }),
+        ...(accept.length > 0 && { accept }),
       });
       if (detach) context.show(started, () => 'Started. To watch it: shoal upgrade show --follow\n');
-      else await follow(context, client);
+      else await follow(context, client, flags);
     },
     { timeoutMs: 150_000 },
   );
@@ -186,6 +177,10 @@ export function addUpgradeCommands(program: Command): void {
       '--accept <step>',
       'Upgrade although this step risks data; can be repeated',
       (name: string, earlier: string[] = []) => [...earlier, name],
+    )
+    .option(
+      '--update-blueprints',
+      'Afterwards, update the blueprints that have known faults of data or security; this can restart services',
     )
     .option('--dry-run', 'Show the steps, and which hosts would be upgraded, and change nothing')
     .option('--detach', "Don't wait for the upgrade")
@@ -232,5 +227,6 @@ export function addUpgradeCommands(program: Command): void {
     .command('receive <bytes>', { hidden: true })
     .description('Stage the packages that the controller sends')
     .action(action(receive));
+  addUpgradeUndoCommand(command);
   addUpgradeKeyCommands(command);
 }

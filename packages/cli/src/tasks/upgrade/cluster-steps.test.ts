@@ -1,9 +1,9 @@
 import type { Params } from '@shoal/common';
 import t from 'tap';
-import { type ClusterFacts, clusterSteps } from './cluster-steps.js';
+import { type ClusterFacts, clusterSteps, skippedRelease } from './cluster-steps.js';
 
 /** `services`: by `blueprint@version`. Returns each step as `name: services`, with `!` if it stops. */
-function stepsOf(from: string, services: Record<string, Params>, more: Partial<ClusterFacts> = {}): string[] {
+function stepsOf(services: Record<string, Params>, more: Partial<ClusterFacts> = {}): string[] {
   const builtin = Object.entries(services).map(([reference, params]) => {
     const [blueprint = '', version = ''] = reference.split('@');
     return {
@@ -16,49 +16,62 @@ function stepsOf(from: string, services: Record<string, Params>, more: Partial<C
   const spec = {
     services: Object.fromEntries(builtin.map(({ service, definition }) => [service, definition])),
   };
-  const facts = { from, spec, builtin, copies: [], isFromFirstVersion: false, followsGit: false, ...more };
+  const facts = { spec, builtin, missingDefaults: [], hasPrivateAddresses: false, ...more };
   return clusterSteps(facts).map(({ name, services, stops }) => `${name}${stops ? '!' : ''}: ${services}`);
 }
 
 t.test('a cluster only gets the steps that concern it', (t) => {
   t.same(
-    stepsOf('0.3.0', {
+    stepsOf({
       'haproxy@1.6.0': {},
       'app@1.1.0': {},
       'postgresql@1.2.0': { backupRepository: { path: '/a' } },
     }),
     [],
   );
-  t.same(stepsOf('0.3.0', { 'haproxy@1.6.0': { sites: [{ tls: 'a' }] }, 'app@1.1.0': { packages: ['a'] } }), [
+  t.same(stepsOf({ 'haproxy@1.6.0': { sites: [{ tls: 'a' }] }, 'app@1.1.0': { packages: ['a'] } }), [
     'body-size: haproxy',
     'package-services: app',
   ]);
-  t.same(stepsOf('0.3.0', { 'haproxy@1.6.0': { tls: 'a', maxBodySize: '9m' } }), []);
-  t.same(stepsOf('0.3.0', { 'app@1.1.0': { environment: { packages: 'a' } } }), []);
-  t.same(stepsOf('0.3.0', { 'krakend@1.6.0': { '// note\n"auth"': 1 } }, { copies: ['mine'] }), [
-    'json-comments: krakend',
-    'copied-blueprint: mine',
-  ]);
+  t.same(stepsOf({ 'haproxy@1.6.0': { tls: 'a', maxBodySize: '9m' } }), []);
+  t.same(stepsOf({ 'app@1.1.0': { environment: { packages: 'a' } } }), []);
   t.end();
 });
 
 t.test('each way to serve HTTPS gets the step for uploads, also if one route has its own limit', (t) => {
   const routes = [{ path: '/upload', maxBodySize: '9m' }];
   for (const params of [{ tlsCertificate: { certificate: 'a' } }, { sites: [{ tls: 'a', routes }] }])
-    t.same(stepsOf('0.3.0', { 'haproxy@1.6.0': params }), ['body-size: haproxy']);
+    t.same(stepsOf({ 'haproxy@1.6.0': params }), ['body-size: haproxy']);
   t.end();
 });
 
-t.test('the steps of a skipped release come too, and those that risk data first', (t) => {
-  const services = { 'postgresql@1.1.0': {}, 'container@1.1.0': { image: 'a', volumes: {} } };
-  t.same(stepsOf('0.2.0', services), [
-    'old-logs!: postgresql',
-    'host-updates: ',
-    'health-port: postgresql',
-    'no-backup: postgresql',
-  ]);
-  t.equal(stepsOf('0.2.0', services, { isFromFirstVersion: true })[0], 'old-container!: container');
-  t.same(stepsOf('0.3.0', { 'nginx@1.5.0': {} }), ['old-logs!: nginx'], 'a blueprint from before');
-  t.same(stepsOf('0.1.0', {}), ['skipped-release!: ']);
+t.test('steps that risk data come first', (t) => {
+  const missingDefaults = [{ name: 'apply.unconfirmed', effect: '' }];
+  t.same(stepsOf({ 'nginx@1.5.0': {} }, { missingDefaults }), ['old-logs!: nginx', 'apply.unconfirmed: ']);
+  t.end();
+});
+
+t.test('only the defaults that change something in a cluster are listed', (t) => {
+  const apply =
+    'keepBlueprints unconfirmed changedAnswers brokenAnswers brokenCallers restoreApplications parallelRollouts';
+  const names = [...apply.split(' ').map((key) => `apply.${key}`), 'network.privateAddresses'];
+  const missingDefaults = names.map((name) => ({ name, effect: '' }));
+  const listed = (services: Record<string, Params>, more: Partial<ClusterFacts> = {}): string =>
+    stepsOf(services, { missingDefaults, ...more })
+      .map((step) => step.replaceAll(/^\w+\.|: $/g, ''))
+      .join(' ');
+  t.equal(listed({}), '');
+  t.equal(listed({ 'redis@1.3.0': {} }), 'keepBlueprints unconfirmed');
+  t.equal(listed({ 'nginx@1.7.0': {} }), 'keepBlueprints unconfirmed changedAnswers brokenAnswers');
+  t.equal(listed({ 'haproxy@1.7.0': {}, 'app@1.2.0': {} }), apply);
+  t.equal(listed({}, { hasPrivateAddresses: true }), 'privateAddresses');
+  const spec = { services: {}, network: { privateAddresses: false } };
+  t.equal(listed({}, { hasPrivateAddresses: true, spec }), '', 'the spec has decided');
+  t.end();
+});
+
+t.test('an older controller is told which release to go through', (t) => {
+  t.match(skippedRelease('0.3.0'), { stops: true, text: /runs version 0.3.0.* Upgrade to 0.4.0 first/ });
+  t.equal(skippedRelease('0.4.0'), undefined);
   t.end();
 });

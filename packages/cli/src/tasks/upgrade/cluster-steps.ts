@@ -1,97 +1,79 @@
 import {
+  type BlueprintKind,
   compareVersions,
-  mentionsKey,
+  previousRelease,
+  releasedByName,
+  type SaferDefault,
   type Spec,
-  swallowedKeyWarnings,
   type UpgradeStep,
   updateSteps,
   type VersionedService,
 } from '@shoal/common';
+import { privateAddressesStep } from './text.js';
 
 /** What the checks before an upgrade know. */
 export interface ClusterFacts {
-  /** The controller's version. */
-  readonly from: string;
-  readonly spec: Pick<Spec, 'services'>;
+  readonly spec: Pick<Spec, 'services' | 'network'>;
   /** The services with a built-in blueprint. */
   readonly builtin: readonly VersionedService[];
-  /** The services whose blueprint is a renamed copy of a built-in one. */
-  readonly copies: readonly string[];
-  /** The cluster already existed with version 0.1. */
-  readonly isFromFirstVersion: boolean;
-  readonly followsGit: boolean;
+  /** The defaults that the cluster doesn't have. */
+  readonly missingDefaults: readonly Pick<SaferDefault, 'name' | 'effect'>[];
+  /** A node has a private address besides the one that it announces, so it may be behind NAT. */
+  readonly hasPrivateAddresses: boolean;
 }
 
-interface Check {
-  readonly name: string;
-  /** It concerns controllers before this version. Default: all. */
-  readonly before?: string;
-  /** The services that it concerns; true: the cluster. */
-  readonly finds: (facts: ClusterFacts) => readonly string[] | boolean;
-  readonly stops?: true;
-  readonly text: string;
+/** The only step for a controller of this version, if it is too old for an upgrade. */
+export function skippedRelease(from: string): UpgradeStep | undefined {
+  if (compareVersions(from, previousRelease) >= 0) return undefined;
+  const text = `The controller runs version ${from}, and Shoal upgrades by one release at a time. Upgrade to ${previousRelease} first, as "How to upgrade" in the changelog describes`;
+  return { name: 'skipped-release', services: [], text, stops: true };
 }
 
-/** The checks know nothing about the steps of earlier versions. */
-const oldestVersion = '0.2.0';
-
-const servicesWith = ({ spec }: ClusterFacts, ...keys: string[]): string[] =>
-  Object.entries(spec.services)
-    .filter(([, definition]) => keys.every((key) => mentionsKey({ definition }, key)))
-    .map(([name]) => name);
-
-const checks: readonly Check[] = [
-  {
-    name: 'skipped-release',
-    before: oldestVersion,
-    finds: () => true,
-    stops: true,
-    text: `This cluster's version has steps that can't be checked, and some prevent a loss of data. Upgrade to ${oldestVersion} first, as its changelog describes`,
-  },
-  {
-    name: 'old-container',
-    before: '0.3.0',
-    finds: (facts) => facts.isFromFirstVersion && servicesWith(facts, 'image', 'volumes'),
-    stops: true,
-    text: "A container that has run since version 0.1 loses data at its next start, if its image declares a VOLUME below one of your volumes. Copy that data out, as the changelog's first step for 0.2.0 describes",
-  },
-  {
-    name: 'host-updates',
-    before: '0.3.0',
-    finds: ({ spec }) => Object.keys(spec.services).length > 0,
-    text: 'After a host\'s automatic updates, Shoal now restarts its services, node by node. To decide that yourself, set "rollout.restartAfterUpdates: never" after the upgrade',
-  },
-  {
-    name: 'git-rights',
-    before: '0.3.0',
-    finds: ({ followsGit }) => followsGit,
-    text: 'Check the rights in "shoal git status": "shoal git follow --role" used to remove the limits to locations and services',
-  },
-  {
-    name: 'unverified-email',
-    before: '0.3.0',
-    finds: (facts) => servicesWith(facts, 'emailDomains'),
-    text: "If the identity provider doesn't send email_verified, unverified addresses are admitted. Then require groups too",
-  },
-  {
-    name: 'json-comments',
-    finds: ({ spec }) => swallowedKeyWarnings(spec).map(({ service }) => service),
-    text: 'A // or /* comment in JSON has swallowed settings. "shoal status" will list them. In included files, they take effect with the next apply. Elsewhere, the comments are refused',
-  },
-  {
-    name: 'copied-blueprint',
-    before: '0.4.0',
-    finds: ({ copies }) => copies,
-    text: 'Its renamed copy of a built-in blueprint will get the checks and logins of the original. Read "shoal plan" before the next apply',
-  },
+const applicationKinds: readonly BlueprintKind[] = ['application', 'container-application'];
+const httpKinds: readonly BlueprintKind[] = [
+  ...applicationKinds,
+  'load-balancer',
+  'gateway',
+  'login-proxy',
+  'identity-server',
+  'adopted',
 ];
 
-/** The steps of an upgrade to this version that concern a cluster. Those that stop it come first. */
+/** How many services have one of these kinds. Those with the user's own blueprint may have any. */
+function count({ spec, builtin }: ClusterFacts, kinds?: readonly BlueprintKind[]): number {
+  const others = builtin.filter(
+    ({ blueprint }) => kinds !== undefined && !kinds.includes(releasedByName(blueprint)?.kind ?? 'other'),
+  );
+  return Object.keys(spec.services).length - others.length;
+}
+
+/** For each default of `controller.yaml`: whether it changes something in a cluster, and the value that undoes it. */
+const applyDefaults: Readonly<Record<string, readonly [(facts: ClusterFacts) => boolean, string]>> = {
+  'apply.keepBlueprints': [({ builtin }) => builtin.length > 0, 'false'],
+  'apply.unconfirmed': [(facts) => count(facts) > 0, 'warn'],
+  'apply.changedAnswers': [(facts) => count(facts, httpKinds) > 0, 'warn'],
+  'apply.brokenAnswers': [(facts) => count(facts, httpKinds) > 0, 'warn'],
+  'apply.brokenCallers': [(facts) => count(facts, httpKinds) > 1, 'warn'],
+  'apply.restoreApplications': [(facts) => count(facts, applicationKinds) > 0, 'false'],
+  'apply.parallelRollouts': [(facts) => count(facts) > 1, '1'],
+};
+
+function defaultText({ name, effect }: ClusterFacts['missingDefaults'][number], facts: ClusterFacts) {
+  if (name === 'network.privateAddresses')
+    return facts.hasPrivateAddresses && facts.spec.network?.privateAddresses === undefined
+      ? `New default: nodes behind NAT install nftables, and use their private addresses. ${privateAddressesStep}`
+      : undefined;
+  const [concerns, before] = applyDefaults[name] ?? [];
+  return concerns?.(facts)
+    ? `New default: ${effect}. To do without, set it to ${before} in controller.yaml`
+    : undefined;
+}
+
+/** The steps of an upgrade from the previous release that concern a cluster. Those that stop it come first. */
 export function clusterSteps(facts: ClusterFacts): UpgradeStep[] {
-  const own = checks.flatMap(({ name, before, finds, text, stops = false }) => {
-    const found = (before === undefined || compareVersions(facts.from, before) < 0) && finds(facts);
-    if (found === true) return { name, services: [], text, stops };
-    return found && found.length > 0 ? { name, services: found, text, stops } : [];
+  const defaults = facts.missingDefaults.flatMap((missing) => {
+    const text = defaultText(missing, facts);
+    return text === undefined ? [] : { name: missing.name, services: [], text, stops: false };
   });
-  return [...own, ...updateSteps(facts.builtin)].toSorted((a, b) => Number(b.stops) - Number(a.stops));
+  return [...defaults, ...updateSteps(facts.builtin)].toSorted((a, b) => Number(b.stops) - Number(a.stops));
 }

@@ -3,6 +3,7 @@ import {
   type BlueprintUpdate,
   fixedRisks,
   type MaintenanceRunView,
+  type SaferDefault,
   type SaferDefaults,
   stepText,
   type UpgradePlanView,
@@ -57,17 +58,21 @@ export function updatesText(updates: readonly BlueprintUpdate[]): string {
   ]);
 }
 
-/** The safer defaults, and the command for those that are off. */
+/** What to do about a default that an upgrade has left off. Only one can be. */
+export const privateAddressesStep: string =
+  "Where a location has several nodes behind NAT, they keep using their public addresses. To change that, allow the services' ports in their private network, and run: shoal settings enable network.privateAddresses";
+
+/** The safety settings, and the step for one that is off. */
 export function defaultsText({ defaults }: SaferDefaults): string {
+  const stateOf = ({ name, state }: SaferDefault): string =>
+    state === 'fixed' ? `in ${name.startsWith('apply.') ? 'controller.yaml' : 'the spec'}` : state;
   const table = formatTable(defaults, [
     { heading: 'DEFAULT', cell: ({ name }) => printable(name) },
-    { heading: 'STATE', cell: ({ state }) => (state === 'fixed' ? 'in controller.yaml' : state) },
+    { heading: 'STATE', cell: stateOf },
+    { heading: 'VALUE', cell: ({ value }) => printable(value) },
     { heading: 'EFFECT', cell: ({ effect }) => printable(effect) },
   ]);
-  const off = defaults.find(({ state }) => state === 'off');
-  return off
-    ? `${table}\nTo turn one on: shoal settings enable ${printable(off.name)}\nTo turn all on: shoal settings enable --all\n`
-    : table;
+  return defaults.some(({ state }) => state === 'off') ? `${table}\n${privateAddressesStep}\n` : table;
 }
 
 /** The newest upgrade with its nodes, and the versions that run now. */

@@ -16,6 +16,12 @@ export async function confirm(question: string): Promise<void> {
       },
     );
   }
+  if (await ask(question)) return;
+  throw new ShoalError('cancelled', 'Cancelled. Nothing was changed');
+}
+
+/** Asks a question on the terminal, to which the default answer is no. */
+export async function ask(question: string): Promise<boolean> {
   const terminal = createInterface({ input: process.stdin, output: process.stderr });
   try {
     const answer = await new Promise<string>((resolve) => {
@@ -23,9 +29,8 @@ export async function confirm(question: string): Promise<void> {
       terminal.once('close', () => resolve(''));
       terminal.question(`${question} [y/N] `, resolve);
     });
-    if (/^y(es)?$/i.test(answer.trim())) return;
+    return /^y(es)?$/i.test(answer.trim());
   } finally {
     terminal.close();
   }
-  throw new ShoalError('cancelled', 'Cancelled. Nothing was changed');
 }

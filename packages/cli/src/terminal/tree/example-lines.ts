@@ -220,7 +220,7 @@ shoal settings set alerts alerts.yaml
 echo '{ folder: backups, every: 6h }' | shoal settings set backup -
 shoal settings reset sso # Turn single sign-on off
 shoal settings defaults
-shoal settings enable apply.keepBlueprints
+shoal settings enable network.privateAddresses
 shoal settings enable --all
 shoal backup --output cluster.backup
 shoal backup key > backup.key
@@ -236,6 +236,7 @@ shoal upgrade --dry-run # Show which hosts would be upgraded
 shoal upgrade add shoal*_1.2.0_*.deb # Store the packages, to upgrade later or from the console
 shoal upgrade check
 shoal upgrade show
+shoal upgrade undo # After a failed upgrade has left only the controller on the new version
 shoal upgrade sign shoal*_1.2.0_*.deb --key release.pem
 shoal upgrade key create release.pem # Also writes release.pem.pub
 sudo shoal upgrade key trust release.pem.pub # On each controller's host

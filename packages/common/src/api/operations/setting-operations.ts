@@ -17,7 +17,7 @@ export interface SettingOperations {
     output: SettingsView;
   };
   'setting.list-defaults': { input: NoInput; output: SaferDefaults };
-  /** They apply at once. Only `controller.yaml`, or for `network` the spec, can turn them off again. */
+  /** Applies at once. It only changes those that are `off`. */
   'setting.enable-defaults': {
     input: {
       /** @minItems 1 @maxItems 100 */

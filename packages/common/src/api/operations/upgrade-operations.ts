@@ -55,4 +55,12 @@ export interface UpgradeOperations {
     };
     output: UpgradeView;
   };
+  /** Returns at once. The controller restarts. `upgrade.get` shows whether it is possible, and what it loses. */
+  'upgrade.undo': {
+    input: {
+      /** Also if that loses the changes since the upgrade. @default false */
+      confirmed?: boolean;
+    };
+    output: UpgradeView;
+  };
 }

@@ -29,17 +29,19 @@ export interface SettingsView {
   readonly consoleUrl: string;
 }
 
-/** A setting whose default is safer in new clusters than it once was. */
+/** A setting that is safe by default. */
 export interface SaferDefault {
   /** The key in `controller.yaml`, or for `network`, in the spec. */
   readonly name: string;
-  /** What turning it on does. */
+  /** What its default does. */
   readonly effect: string;
-  /** `fixed`: `controller.yaml` has the key. */
+  /** `on`: it has its default. `fixed`: that file has the key. `off`: an upgrade has left it off. */
   readonly state: 'on' | 'off' | 'fixed';
+  /** The value in force, as the file would have it. */
+  readonly value: string;
 }
 
-/** All of them, whether this cluster has them or not. */
+/** All safety settings. */
 export interface SaferDefaults {
   readonly defaults: readonly SaferDefault[];
 }

@@ -8,7 +8,7 @@ export interface UpgradeView {
   readonly from: string;
   readonly to: string;
   /**
-   * `controller`, `agents`: what is being upgraded; `rolling-back`: an agent failed, and the controller returns
+   * `controller`, `agents`: what is being upgraded; `rolling-back`: the controller returns
    * to its previous version; `succeeded`: no host failed, but some may have been skipped.
    */
   readonly status: 'controller' | 'agents' | 'rolling-back' | 'succeeded' | 'failed' | 'aborted';
@@ -32,8 +32,18 @@ export interface VersionsView {
   readonly available: string | null;
   /** The newest upgrade; null if there is none. */
   readonly upgrade: UpgradeView | null;
-  /** Whether the controller runs from Debian packages, and its host trusts a key. Older controllers omit it. */
+  /** Whether the controller runs from Debian packages, and its host trusts a key. */
   readonly acceptsUploads?: boolean;
+  /** Absent: the controller can't return to its previous version. */
+  readonly undo?: UpgradeUndo;
+}
+
+/** What `upgrade.undo` would do. */
+export interface UpgradeUndo {
+  /** The version to which the controller returns. */
+  readonly version: string;
+  /** That version can't read the controller's data, and returns to the copy of this time; null: nothing is lost. */
+  readonly losesChangesSince: Timestamp | null;
 }
 
 /** A package of Shoal that is being uploaded. */

@@ -124,7 +124,7 @@ function fail(failure: CodedText): Judgment {
 
 /** Ends a warning about answers that a visitor can't use. */
 export const brokenAnswersHint: string =
-  'To refuse such changes, run "shoal settings enable apply.brokenAnswers"';
+  'To refuse such changes, remove "apply.brokenAnswers" from controller.yaml';
 
 /** Whether so few requests arrive that the longest default time wouldn't bring enough. */
 export function isIdle(before: TrafficWindow | undefined, rules: GateRules): boolean {

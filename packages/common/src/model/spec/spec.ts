@@ -212,7 +212,7 @@ export interface NetworkSpec {
   readonly port?: number;
   /** The largest packet in the tunnel, in bytes. Default: 1380. */
   readonly mtu?: number;
-  /** Nodes of one site behind NAT use their private network. Default: true, except in clusters from before 0.4.0. */
+  /** Nodes of one site behind NAT use their private network. Default: true. */
   readonly privateAddresses?: boolean;
 }
 

@@ -17,6 +17,7 @@ export const keys = {
   gossipKeys: 'cluster/gossip-keys',
   secretsKey: 'cluster/secrets-key',
   version: 'cluster/version',
+  privateAddressesOff: 'cluster/private-addresses-off',
   restored: 'cluster/restored',
   move: 'cluster/move',
   users: 'users/',

@@ -30,7 +30,7 @@ export const networkKey = 'network';
 export interface ClusterNetworkDeps {
   readonly store: Store;
   readonly config: Pick<BaseConfig, 'grpc' | 'gossip' | 'http' | 'store'>;
-  readonly defaults: Pick<ClusterDefaults, 'get'>;
+  readonly defaults: Pick<ClusterDefaults, 'privateAddresses'>;
   readonly nodes: NetworkNodes & Pick<Nodes, 'onChange'>;
   /** The oldest first. */
   readonly revisionsInUse: () => Promise<readonly RevisionContent[]>;
@@ -216,7 +216,7 @@ export class ClusterNetwork {
   }
 
   get #usesPrivateAddresses(): boolean {
-    return this.#setting.privateAddresses ?? this.#deps.defaults.get('privateAddresses');
+    return this.#setting.privateAddresses ?? this.#deps.defaults.privateAddresses;
   }
 
   #findObstacles(): string[] {

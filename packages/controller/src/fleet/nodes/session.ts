@@ -1,15 +1,13 @@
 import { type KeyObject, X509Certificate } from 'node:crypto';
 import {
   type AgentMessage__Output,
+  type Capability,
   type FullOfferRequest__Output,
   type Hello__Output,
   type NodeReport__Output,
   type Offer,
-  type OutdatedSide,
   ShoalError,
   type StepEvent__Output,
-  upgradeNeeded,
-  version,
 } from '@shoal/common';
 import { AgentClient } from './agent-client.js';
 import { type MessageSink, Outbox } from './outbox.js';
@@ -36,8 +34,7 @@ export class Session {
   readonly #listener: SessionListener;
   readonly #end: (reason: ShoalError | undefined) => void;
   readonly #pending: PendingRequests;
-  #agentVersion = version;
-  #wantsWhole = false;
+  readonly #capabilities = new Set<Capability>();
   #received = 0;
   #begun = false;
   #awaitsFull = false;
@@ -61,7 +58,7 @@ export class Session {
     this.#certificate = certificate;
     this.outbox = new Outbox(sink);
     this.#pending = new PendingRequests(node, this.outbox);
-    this.ask = new AgentClient(node, () => this.#agentVersion, this.#pending);
+    this.ask = new AgentClient(node, this.#capabilities, this.#pending);
     this.#listener = listener;
     this.#end = end;
   }
@@ -77,14 +74,9 @@ export class Session {
     return this.#begun;
   }
 
-  /** See `upgradeNeeded`. */
-  get needsUpgrade(): OutdatedSide | undefined {
-    return upgradeNeeded(this.#agentVersion);
-  }
-
-  /** Whether a delta or a compressed manifest has failed on this connection. */
-  get wantsWhole(): boolean {
-    return this.#wantsWhole;
+  /** Whether the agent has a capability. None before its hello. */
+  can(capability: Capability): boolean {
+    return this.#capabilities.has(capability);
   }
 
   /** The last event of a step on this connection. */
@@ -117,13 +109,15 @@ export class Session {
       );
     }
     this.#begun = true;
-    this.#agentVersion = hello.agentVersion;
+    for (const [name, value] of Object.entries(hello))
+      if (value === true) this.#capabilities.add(name as Capability);
+    if (!hello.manifestDeltas) this.#capabilities.delete('compressedManifests');
   }
 
   /** Sends only plain, complete manifests on this connection from now on, because it isn't known what failed. */
   #offerWhole(request: FullOfferRequest__Output): void {
-    if (this.#wantsWhole) return;
-    this.#wantsWhole = true;
+    if (!this.#capabilities.delete('manifestDeltas')) return;
+    this.#capabilities.delete('compressedManifests');
     this.#offered = '';
     this.#listener.fullOfferAsked(request);
   }

@@ -118,7 +118,7 @@ t.test('the declaration of the bad version decides, also in an older cluster', a
 });
 
 t.test('an older cluster has to opt in, and volumes and peers are data everywhere', async (t) => {
-  t.match(await obstacle(app, { isOld: true }), 'enable apply.restoreApplications');
+  t.match(await obstacle(app, { isOld: true }), 'remove "apply.restoreApplications');
   t.equal(
     await obstacle((n) => ({ ...container(n), needs: ['db'] }), { others: { db }, isOld: true }),
     undefined,

@@ -52,7 +52,7 @@ export async function dataObstacle(
       undeclared.add(name);
     } else if (versions.some(hasData))
       return versions.every((one) => kindOfService(one) === 'application')
-        ? `${name} may have data. To let Shoal check that, run "shoal settings enable apply.restoreApplications"`
+        ? `${name} may have data. To let Shoal check that, remove "apply.restoreApplications" from controller.yaml`
         : `that would touch ${name}, which has data`;
   }
   for (const name of undeclared) {

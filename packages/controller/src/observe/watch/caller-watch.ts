@@ -82,7 +82,7 @@ const leadMs = 5000;
 const noticeMs = { crash: 5000, unhealthy: 15_000 } as const;
 const mostCallers = 20;
 const mostInstances = 100;
-const hint = 'To refuse such changes, run "shoal settings enable apply.brokenCallers"';
+const hint = 'To refuse such changes, remove "apply.brokenCallers" from controller.yaml';
 
 /** Judges the release of one service by its callers. It can be rebuilt from the rollout and the agents. */
 export class CallerWatch {

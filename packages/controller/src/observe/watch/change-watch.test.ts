@@ -195,7 +195,7 @@ t.test(
     t.match(await after({}, 'api has data'), { status: 'alerted', service: 'api', isCauseUnclear: false });
     t.match(await after({ brokenCallers: 'warn' }), {
       status: 'passed',
-      text: /broke its caller shop.*enable apply.brokenCallers/,
+      text: /broke its caller shop.*remove "apply.brokenCallers/,
     });
   },
 );

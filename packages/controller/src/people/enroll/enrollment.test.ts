@@ -11,7 +11,6 @@ import {
   ShoalError,
   type SignedDocument,
   verifyDocument,
-  version,
 } from '@shoal/common';
 import t from 'tap';
 import { getJson, listJson } from '../../base/store/json.js';
@@ -80,7 +79,7 @@ async function setup(limits: GrowthLimits = unlimited): Promise<{
   );
   const enroll = (token: string, node: string, part: object = {}): Promise<Identity> => {
     const { secret, clusterId } = parseJoinToken(token);
-    return enrollment.enroll({ secret, clusterId, node, site: '', csrPem, agentVersion: version, ...part }, [
+    return enrollment.enroll({ secret, clusterId, node, site: '', csrPem, agentVersion: '1', ...part }, [
       '10.0.0.1:9896',
     ]);
   };

@@ -1,22 +1,37 @@
 import t from 'tap';
-import { getJson, putJson } from '../../base/store/json.js';
+import { putJson } from '../../base/store/json.js';
 import { keys } from '../../base/store/keys.js';
 import { MemoryStore } from '../../base/store/memory-store.js';
 import { ClusterDefaults } from './cluster-defaults.js';
 
-t.test('an older cluster turns on safer defaults one by one, and controller.yaml wins', async (t) => {
-  const store = new MemoryStore();
-  await store.transact({ writes: [putJson(keys.cluster, { id: 'c', unconfirmed: 'stop' })] });
-  const defaults = new ClusterDefaults(store, { parallelRollouts: 3 });
-  await defaults.load();
-  const named = (wanted: string) =>
-    defaults.list().defaults.flatMap(({ name, state }) => (state === wanted ? name : []));
-  t.same([named('on'), named('fixed')], [['apply.unconfirmed'], ['apply.parallelRollouts']]);
-  t.same([defaults.get('keepBlueprints'), defaults.get('brokenAnswers')], [false, 'warn']);
+const notOn = async (defaults: ClusterDefaults): Promise<string[]> =>
+  (await defaults.list()).defaults.flatMap(({ name, state, value }) =>
+    state === 'on' ? [] : `${name} ${state} ${value}`,
+  );
 
+t.test('what an operator has set overrides a default', async (t) => {
+  const configured = { parallelRollouts: 3 };
+  const defaults = new ClusterDefaults({
+    store: new MemoryStore(),
+    configured,
+    specified: async () => false,
+  });
+  await defaults.load();
+  t.has(defaults.apply, { parallelRollouts: 3, keepBlueprints: true, brokenAnswers: 'stop' });
+  t.same(await notOn(defaults), ['apply.parallelRollouts fixed 3', 'network.privateAddresses fixed false']);
+});
+
+t.test('private addresses that a migration has left off are turned on by their name', async (t) => {
+  const deps = { store: new MemoryStore(), configured: {}, specified: async () => undefined };
+  await deps.store.transact({ writes: [putJson(keys.privateAddressesOff, true)] });
+  const defaults = new ClusterDefaults(deps);
+  await defaults.load();
   await t.rejects(defaults.enable(['apply.keepBlueprint']), { message: /apply.keepBlueprints/ });
-  await defaults.enable(['apply.keepBlueprints', 'apply.parallelRollouts']);
-  t.same([defaults.get('keepBlueprints'), defaults.get('parallelRollouts')], [true, 3]);
-  t.has((await getJson(store, keys.cluster))?.value, { id: 'c', unconfirmed: 'stop', keepBlueprints: true });
-  t.ok(named('off').includes('network.privateAddresses'));
+  await defaults.enable(['apply.keepBlueprints']);
+  t.same(await notOn(defaults), ['network.privateAddresses off false']);
+  await defaults.enable(['network.privateAddresses']);
+  t.equal(defaults.privateAddresses, true);
+  const next = new ClusterDefaults(deps);
+  await next.load();
+  t.same(await notOn(next), [], 'for the next leader too');
 });

@@ -1,90 +1,87 @@
-import { meantOrKnown, type SaferDefaults, ShoalError } from '@shoal/common';
+import { meantOrKnown, type SaferDefault, type SaferDefaults, ShoalError } from '@shoal/common';
 import type { BaseConfig } from '../../base/config/base-config.js';
-import { getJson, updateJson } from '../../base/store/json.js';
 import { keys } from '../../base/store/keys.js';
 import type { Store } from '../../base/store/store.js';
 
-type Values = Required<BaseConfig['apply']> & { readonly privateAddresses: boolean };
-type Key = keyof Values;
+type ApplySettings = Required<BaseConfig['apply']>;
 
-/** A new default could surprise an older cluster's pipelines, so that keeps the old one until an admin asks. */
-const table: { readonly [K in Key]: readonly [old: Values[K], safer: Values[K], effect: string] } = {
+const table: { readonly [K in keyof ApplySettings]: readonly [value: ApplySettings[K], effect: string] } = {
   keepBlueprints: [
-    false,
     true,
     'Services keep their blueprints until you update them. No apply restarts them for that',
   ],
-  unconfirmed: [
-    'warn',
-    'stop',
-    "A change that removes services or reverts other people's changes needs --yes",
-  ],
-  changedAnswers: ['warn', 'stop', 'A rollout fails if answers turn into 3xx or 4xx'],
-  brokenAnswers: ['warn', 'stop', 'A rollout fails if pages become empty or broken'],
-  brokenCallers: ['warn', 'stop', 'A rollout fails if the callers of the new version get worse'],
-  restoreApplications: [
-    false,
-    true,
-    'An application without data is rolled back if it goes bad after its rollout',
-  ],
-  parallelRollouts: [1, 20, "Rollouts of different services don't wait for each other"],
-  privateAddresses: [
-    false,
-    true,
-    'Nodes of one location behind NAT reach each other at their private addresses',
-  ],
+  unconfirmed: ['stop', "A change that removes services or reverts other people's changes needs --yes"],
+  changedAnswers: ['stop', 'A rollout fails if answers turn into 3xx or 4xx'],
+  brokenAnswers: ['stop', 'A rollout fails if pages become empty or broken'],
+  brokenCallers: ['stop', 'A rollout fails if the callers of the new version get worse'],
+  restoreApplications: [true, 'An application without data is rolled back if it goes bad after its rollout'],
+  parallelRollouts: [20, "Rollouts of different services don't wait for each other"],
 };
-const allKeys = Object.keys(table) as Key[];
 
-const nameOf = (key: Key): string => `${key === 'privateAddresses' ? 'network' : 'apply'}.${key}`;
+const privateAddresses = {
+  name: 'network.privateAddresses',
+  effect: 'Nodes of one location behind NAT reach each other at their private addresses',
+};
 
-/** The safer values, as the cluster's identity stores them. Default: all, for a new cluster. */
-export function saferValues(some: readonly Key[] = allKeys): Partial<Values> {
-  return Object.fromEntries(some.map((key) => [key, table[key][1]]));
+export interface ClusterDefaultsDeps {
+  readonly store: Store;
+  /** What `controller.yaml` sets. */
+  readonly configured: BaseConfig['apply'];
+  /** `network.privateAddresses` in the newest spec. */
+  readonly specified: () => Promise<boolean | undefined>;
 }
 
-/** The settings whose defaults depend on the age of the cluster. */
+/** The safety settings, and who has overridden their defaults. */
 export class ClusterDefaults {
-  readonly #store: Store;
-  readonly #fixed: Partial<Values>;
-  #stored: Partial<Values> = {};
+  readonly apply: ApplySettings;
+  /** Unless the spec says otherwise. A migration records it as off where it could cut nodes off. */
+  privateAddresses = true;
+  readonly #deps: ClusterDefaultsDeps;
 
-  constructor(store: Store, fixed: BaseConfig['apply']) {
-    this.#store = store;
-    this.#fixed = fixed;
+  constructor(deps: ClusterDefaultsDeps) {
+    this.#deps = deps;
+    const defaults = Object.fromEntries(Object.entries(table).map(([key, [value]]) => [key, value]));
+    this.apply = { ...(defaults as ApplySettings), ...deps.configured };
   }
 
   async load(): Promise<void> {
-    this.#stored = (await getJson<Partial<Values>>(this.#store, keys.cluster))?.value ?? {};
+    this.privateAddresses = (await this.#deps.store.get(keys.privateAddressesOff)) === undefined;
   }
 
-  /** The value in force. It can change during a term. */
-  get<K extends Key>(key: K): Values[K] {
-    return this.#fixed[key] ?? this.#stored[key] ?? table[key][0];
-  }
-
-  list(): SaferDefaults {
-    const stateOf = (key: Key) => {
-      if (this.#fixed[key] !== undefined) return 'fixed';
-      return this.#stored[key] === undefined ? 'off' : 'on';
-    };
+  async list(): Promise<SaferDefaults> {
+    const { configured, specified } = this.#deps;
+    const ofApply = (Object.keys(table) as (keyof ApplySettings)[]).map(
+      (key): SaferDefault => ({
+        name: `apply.${key}`,
+        effect: table[key][1],
+        state: configured[key] === undefined ? 'on' : 'fixed',
+        value: String(this.apply[key]),
+      }),
+    );
+    const inSpec = await specified();
+    const recorded = this.privateAddresses ? 'on' : 'off';
+    const value = String(inSpec ?? this.privateAddresses);
     return {
-      defaults: allKeys.map((key) => ({ name: nameOf(key), effect: table[key][2], state: stateOf(key) })),
+      defaults: [
+        ...ofApply,
+        { ...privateAddresses, state: inSpec === undefined ? recorded : 'fixed', value },
+      ],
     };
   }
 
   /** @throws ShoalError `argument-invalid` for an unknown name */
   async enable(names: readonly string[]): Promise<SaferDefaults> {
-    const known = allKeys.map(nameOf);
+    const known = (await this.list()).defaults.map(({ name }) => name);
     const unknown = names.find((name) => !known.includes(name));
     if (unknown !== undefined)
       throw new ShoalError(
         'argument-invalid',
         `There is no default "${unknown}"${meantOrKnown(unknown, known)}`,
       );
-    const values = saferValues(allKeys.filter((key) => names.includes(nameOf(key))));
-    await updateJson<object>(this.#store, keys.cluster, (present) => ({ ...present, ...values }));
-    await this.load();
+    if (names.includes(privateAddresses.name)) {
+      await this.#deps.store.transact({ writes: [{ type: 'delete', key: keys.privateAddressesOff }] });
+      await this.load();
+    }
     return this.list();
   }
 }

@@ -8,7 +8,6 @@ import {
 import { getJson, putJson } from '../../base/store/json.js';
 import { keys } from '../../base/store/keys.js';
 import type { Store } from '../../base/store/store.js';
-import { saferValues } from './cluster-defaults.js';
 
 /** The identity of a cluster, created at the controller's first start and never changed. Contains secrets. */
 export interface ClusterIdentity {
@@ -20,7 +19,6 @@ export interface ClusterIdentity {
   readonly signingKey: SigningKey;
 }
 
-/** Stored together with the values of `ClusterDefaults`. */
 interface StoredIdentity {
   readonly id: string;
   readonly name: string;
@@ -39,7 +37,6 @@ async function create(name: string, now: number): Promise<StoredIdentity> {
     caCertificatePem: authority.certificatePem,
     caKeyPem: authority.keyPem,
     signingKey: createSigningKey(),
-    ...saferValues(),
   };
 }
 

@@ -37,13 +37,13 @@ const operations: Rows<SettingOperations, OperationDeps> = {
     run: (input, { parts, actor }) => parts.settingsSection(input.name).set(input, actor),
   },
   'setting.list-defaults': {
-    summary: 'List the safer defaults of new clusters, and whether this cluster has them',
+    summary: 'List the safety settings with their values',
     role: 'admin',
     http: { method: 'GET', path: '/safer-defaults' },
-    run: async (_input, { parts }) => parts.defaults.list(),
+    run: (_input, { parts }) => parts.defaults.list(),
   },
   'setting.enable-defaults': {
-    summary: 'Turn on safer defaults in an older cluster',
+    summary: 'Turn on a default that an upgrade has left off',
     role: 'admin',
     http: { method: 'POST', path: '/safer-defaults' },
     audit: { input: (input) => input },

@@ -1,4 +1,5 @@
 import type { Store } from '../../base/store/store.js';
+import { keepPublicAddresses } from './private-addresses.js';
 import { giveUsersIds } from './user-ids.js';
 
 /**
@@ -16,5 +17,5 @@ export type Step = readonly [format: number, migrate: Migration];
  */
 export const chain: readonly Step[] = [
   [2, giveUsersIds],
-  [6, async () => {}],
+  [6, keepPublicAddresses],
 ];

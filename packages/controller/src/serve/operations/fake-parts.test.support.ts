@@ -492,7 +492,7 @@ export function createFakeParts(store: Store = new MemoryStore()): FakeParts {
     accountFactors: fakeFactors,
     backups: fakeBackups,
     settingsSection: fakeSettings,
-    defaults: { list: () => ({ defaults: [] }), enable: async () => ({ defaults: [] }) },
+    defaults: { list: async () => ({ defaults: [] }), enable: async () => ({ defaults: [] }) },
     blueprintUpdater: {
       list: async () => ({ updates: [], steps: [] }),
       plan: (_input, actor) => fakeChanges(note).planner.plan({ spec: '', file: '', onNodes: true }, actor),

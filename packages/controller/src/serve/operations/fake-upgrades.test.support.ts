@@ -12,4 +12,5 @@ export const fakeUpgrades: AllOperationDeps['upgrades'] = {
   }),
   plan: async () => ({ from: '1.0.0', to: '2.0.0', nodes: [] }),
   start: async () => upgradeView,
+  undo: async () => upgradeView,
 };

@@ -10,7 +10,7 @@ import { runStagedChecks } from './staged-checks.js';
 import { Upgrades, type UpgradesDeps } from './upgrades.js';
 
 export interface OperationDeps {
-  readonly upgrades: Pick<Upgrades, 'versions' | 'plan' | 'start'>;
+  readonly upgrades: Pick<Upgrades, 'versions' | 'plan' | 'start' | 'undo'>;
   readonly packageUploads: Pick<PackageUploads, 'write' | 'add'>;
 }
 
@@ -51,6 +51,13 @@ const operations: Rows<UpgradeOperations, OperationDeps> = {
     http: { method: 'POST', path: '/upgrade' },
     audit: { input: (input) => input },
     run: (input, { parts, actor }) => parts.upgrades.start(input, actor),
+  },
+  'upgrade.undo': {
+    summary: 'Return the controller to its previous version, if no agent has been upgraded',
+    role: 'admin',
+    http: { method: 'POST', path: '/upgrade/undo' },
+    audit: { input: (input) => input },
+    run: (input, { parts, actor }) => parts.upgrades.undo(input, actor),
   },
 };
 

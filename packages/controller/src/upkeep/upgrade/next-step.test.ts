@@ -12,6 +12,7 @@ function step(view: Partial<UpgradeView>, facts: Partial<UpgradeFacts>, connecte
       seconds: 120,
       packages: [],
       connected,
+      keys: [],
       storeFormat: 1,
     },
     {

@@ -18,12 +18,23 @@ export interface StoredUpgrade {
   /** Time for each new program to confirm that it works. */
   readonly seconds: number;
   readonly packages: readonly StagedPackage[];
-  /** The trusted keys when it started. Absent: an earlier version started it. */
-  readonly keys?: readonly string[];
+  /** The trusted keys when it started. */
+  readonly keys: readonly string[];
   /** Number of agents that were connected at the start. */
   readonly connected: number;
   /** The newest store format that the old controller can read. */
   readonly storeFormat: number;
+  /** If it only upgrades agents: the last upgrade that replaced the controller. */
+  readonly origin?: ControllerUpgrade;
+}
+
+/** What is needed to undo an upgrade of the controller. */
+export type ControllerUpgrade = Pick<StoredUpgrade, 'view' | 'storeFormat'>;
+
+/** The last upgrade that replaced the controller, up to this one. */
+export function controllerUpgrade(stored: StoredUpgrade | undefined): ControllerUpgrade | undefined {
+  if (stored === undefined || stored.view.from === stored.view.to) return stored?.origin;
+  return { view: stored.view, storeFormat: stored.storeFormat };
 }
 
 /** What the running controller measures. */
@@ -93,7 +104,9 @@ function agentsStep({ view, ...before }: StoredUpgrade, facts: UpgradeFacts): Up
   if (run.status !== 'failed') return 'wait';
   if (view.from === view.to) return failed(run.cause);
   if (storeFormat === before.storeFormat) return { status: 'rolling-back', message: run.cause };
-  return failed(`${run.cause}. The controller keeps version ${view.to}, because it has migrated its store`);
+  return failed(
+    `${run.cause}. The controller keeps version ${view.to}, because it has converted its data. Older agents keep serving, but get no changes. Try again with "shoal upgrade", or return the controller to ${view.from} with "shoal upgrade undo"`,
+  );
 }
 
 function rollbackStep({ message, from, to }: UpgradeView, { host, waitedMs }: UpgradeFacts): UpgradeStep {

@@ -54,7 +54,7 @@ function createHost(t: Test) {
       check: async () => [],
       host,
       version,
-      nodes: { views: () => [{ name: 'web1', agentVersion: '1.0.0', connected: true }] },
+      nodes: { views: () => [{ name: 'web1', agentVersion: '1.0.0', connected: true, facts: {} }] },
       maintenance: {
         requiredGateMs: 300_000,
         register() {},
@@ -155,6 +155,22 @@ t.test("hosts don't roll back while the spec's gate is still watching them", asy
   await (await open('2.0.0')).start({ version: '2.0.0' }, ann);
   await until('the run', () => world.run !== undefined);
   t.equal(world.run?.params['seconds'], '420');
+});
+
+t.test("the controller's upgrade can still be undone after a second attempt for the agents", async (t) => {
+  const { world, open } = createHost(t);
+  const old = await open('1.0.0');
+  const started = await old.start({ version: '2.0.0' }, ann);
+  await old.stop();
+  world.state = { ...started, phase: 'upgraded' };
+  const next = await open('2.0.0');
+  const hasEnded = async () => (await next.versions()).upgrade?.endedAt !== null;
+  await until('the first attempt', hasEnded);
+  await next.start({ version: '2.0.0' }, ann);
+  await until('the second attempt', hasEnded);
+  t.same((await next.versions()).undo, { version: '1.0.0', losesChangesSince: null });
+  t.has(await next.undo({}, ann), { id: started.id, status: 'rolling-back', endedAt: null });
+  await t.rejects(next.undo({}, ann), { code: 'conflict' });
 });
 
 /** Controllers on etcd with these versions. The first one leads. */

@@ -20,6 +20,7 @@ import {
   type UpgradeHost,
   type UpgradePlanView,
   type UpgradeStep,
+  type UpgradeUndo,
   type UpgradeView,
   upgradeSummary,
   type VersionsView,
@@ -36,7 +37,14 @@ import type { RunEvent } from '../maintenance/messages.js';
 import { upgradeKey } from './after-rollback.js';
 import { checkControllers } from './check-controllers.js';
 import { checkStaged } from './check-staged.js';
-import { nextStep, type StoredUpgrade, type UpgradeFacts } from './next-step.js';
+import {
+  type ControllerUpgrade,
+  controllerUpgrade,
+  nextStep,
+  type StoredUpgrade,
+  type UpgradeFacts,
+} from './next-step.js';
+import { planUndo } from './plan-undo.js';
 import { agentsRequest, upgradeKind } from './upgrade-kind.js';
 import { upgradeNotices } from './upgrade-notices.js';
 
@@ -44,7 +52,7 @@ export interface UpgradesDeps {
   readonly store: Store;
   /** Undefined with the embedded store. */
   readonly roster?: Pick<Roster, 'members' | 'self'> | undefined;
-  readonly nodes: { views(): readonly Pick<NodeView, 'name' | 'agentVersion' | 'connected'>[] };
+  readonly nodes: { views(): readonly Pick<NodeView, 'name' | 'agentVersion' | 'connected' | 'facts'>[] };
   readonly maintenance: Pick<
     Maintenance,
     'register' | 'checkIdle' | 'plan' | 'start' | 'abort' | 'view' | 'requiredGateMs'
@@ -123,6 +131,7 @@ export class Upgrades {
       staged !== undefined &&
       compareVersions(staged.version, version) >= 0 &&
       [version, ...agents.keys()].some((running) => compareVersions(staged.version, running) > 0);
+    const undo = this.#upgrade?.view.endedAt === null ? undefined : await this.#planUndo();
     return {
       controller: version,
       hostname: hostname(),
@@ -130,6 +139,7 @@ export class Upgrades {
       available: isAvailable ? staged.version : null,
       upgrade: this.#upgrade?.view ?? null,
       acceptsUploads: host !== undefined && trusted.length > 0,
+      ...(undo !== undefined && !ShoalError.is(undo) && { undo }),
     };
   }
 
@@ -145,7 +155,7 @@ export class Upgrades {
     const steps = withSteps ? await this.#queue.run(() => this.#steps(upgrade)) : [];
     return {
       ...{ from, to, nodes },
-      ...(upgrade.keys?.length === 0 && { warnings: [noPackageKeyWarning] }),
+      ...(upgrade.keys.length === 0 && { warnings: [noPackageKeyWarning] }),
       ...(steps.length > 0 && { steps }),
     };
   }
@@ -178,6 +188,37 @@ export class Upgrades {
         throw error;
       }
       return upgrade.view;
+    });
+  }
+
+  /**
+   * Lets the host reinstall the controller's previous packages. If they can't read the store, they return to its copy.
+   * @throws ShoalError `upgrade-in-progress`, `upgrade-impossible`, `upgrade-unconfirmed`
+   */
+  undo({ confirmed }: OperationInput<'upgrade.undo'>, { name, door }: Requester): Promise<UpgradeView> {
+    return this.whileIdle(async () => {
+      const plan = await this.#planUndo();
+      if (ShoalError.is(plan)) throw plan;
+      if (!confirmed && plan.losesChangesSince !== null)
+        throw new ShoalError('upgrade-unconfirmed', 'This would lose all changes since the upgrade', {
+          hint: 'To confirm it, add "confirmed": true.',
+        });
+      const last = this.#upgrade as StoredUpgrade;
+      const origin = controllerUpgrade(last) as ControllerUpgrade;
+      const message = `It was undone by ${name}`;
+      const view = { ...origin.view, status: 'rolling-back', message, run: null, endedAt: null } as const;
+      await this.#put({ ...last, ...origin, door, view });
+      return view;
+    });
+  }
+
+  async #planUndo(): Promise<UpgradeUndo | ShoalError> {
+    const { host, nodes, now } = this.#deps;
+    return planUndo(controllerUpgrade(this.#upgrade), {
+      storeFormat,
+      host: await host?.state(),
+      agents: nodes.views().filter(({ facts }) => facts['hostname'] !== hostname()),
+      now: now(),
     });
   }
 
@@ -219,8 +260,10 @@ export class Upgrades {
       startedAt: now(),
       endedAt: null,
     };
+    const origin = to === version ? controllerUpgrade(this.#upgrade) : undefined;
     return {
       view,
+      ...(origin && { origin }),
       door,
       batch,
       seconds: timeoutSeconds,

@@ -14,11 +14,9 @@ import type { CommandResult } from '../../../machine/command.js';
 const nodeCount = Number(process.env['SHOAL_LAB_NODES'] ?? 10);
 const requestsPerSecond = Number(process.env['SHOAL_LAB_RATE'] ?? 500);
 const backends = Array.from({ length: nodeCount - 1 }, (_, index) => `web${index + 1}`);
-const documented = (heading: string, values = {}) =>
-  procedure(heading, { '0.5.0': nextVersion, ...values }, 'guides/upgrade.md');
+const documented = (heading: string) => procedure(heading, { '0.5.0': nextVersion }, 'guides/upgrade.md');
 const stage = documented('Stage now, and upgrade later')('shoal upgrade add');
-/** From this version on, the installed command runs the new version's checks, so nothing is unpacked. */
-const upgrade = documented('Upgrade the controller and the agents', { 'new/usr/bin/': '' })('--yes');
+const upgrade = documented('Upgrade the controller and the agents')('--yes');
 
 const spec = `
 cluster: shoal

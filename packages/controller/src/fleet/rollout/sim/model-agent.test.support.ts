@@ -18,9 +18,10 @@ export interface ModelHost {
   started(service: string, entry: ManifestService | undefined): void;
 }
 
-/** What the controller can see of an agent. */
+/** What the controller can see of an agent: one of today, or one that knows no parts. */
 export class ModelAgent {
   readonly running: Map<string, ManifestService | undefined> = new Map();
+  readonly appliesParts: boolean;
   readonly #host: ModelHost;
   readonly #failed = new Map<string, Failed>();
   #lastFailed: Failed | null = null;
@@ -28,7 +29,8 @@ export class ModelAgent {
   #offered: Manifest | undefined;
   #attempt = 0;
 
-  constructor(host: ModelHost) {
+  constructor(appliesParts: boolean, host: ModelHost) {
+    this.appliesParts = appliesParts;
     this.#host = host;
   }
 
@@ -43,7 +45,9 @@ export class ModelAgent {
     const wanted = (name: string) => manifest.services.find((one) => one.name === name);
     const differs = (name: string, entry: ManifestService | undefined) =>
       serviceHash(wanted(name)) !== serviceHash(entry);
-    this.#works = this.#works.filter((work) => ![...work.entries].some((one) => differs(...one)));
+    this.#works = this.#works.filter((work) =>
+      this.appliesParts ? ![...work.entries].some((one) => differs(...one)) : work.hash === hash,
+    );
     const due = [...new Set([...this.running.keys(), ...manifest.services.map(({ name }) => name)])].filter(
       (name) =>
         differs(name, this.running.get(name)) && this.#works.every(({ entries }) => !entries.has(name)),
@@ -115,7 +119,7 @@ export class ModelAgent {
       convergingHash: this.isBusy && offered ? manifestHash(offered) : '',
       attempt: this.#attempt,
       services: [],
-      changes,
+      ...(this.appliesParts && { changes }),
     };
   }
 }

@@ -7,7 +7,6 @@ import {
   type Logger,
   SerialQueue,
   type Spec,
-  version,
 } from '@shoal/common';
 import { putJson } from '../../../base/store/json.js';
 import { keys } from '../../../base/store/keys.js';
@@ -117,11 +116,10 @@ export class ModelController {
   }
 
   /** The node reports, or has no connection. */
-  link(name: string, agent: ModelAgent, isUp: boolean, isOutdated: boolean): void {
+  link(name: string, agent: ModelAgent, isUp: boolean): void {
     const entry = this.#entry(name);
     if (isUp) {
-      if (Boolean(entry.session?.needsUpgrade) !== isOutdated) entry.session = null;
-      entry.session ??= connect(name, agent, isOutdated ? '0.0.1' : version);
+      entry.session ??= connect(name, agent);
       entry.measured = agent.report();
       entry.awaySince = this.#world.now;
     } else entry.session = null;
@@ -177,7 +175,7 @@ export class ModelController {
   }
 }
 
-function connect(name: string, agent: ModelAgent, agentVersion: string): Session {
+function connect(name: string, agent: ModelAgent): Session {
   const ignore = (): void => {};
   const write: MessageSink['write'] = ({ offer }) => {
     if (offer) agent.offered(offer);
@@ -186,14 +184,11 @@ function connect(name: string, agent: ModelAgent, agentVersion: string): Session
   const listener = { reported: ignore, stepEvents: ignore, fullOfferAsked: ignore, seen: ignore };
   const session = new Session(name, { write, once: ignore }, listener, ignore);
   const first = {
-    sequence: 0,
-    hello: { agentVersion },
+    hello: { appliesParts: agent.appliesParts },
     report: { full: true },
     stepEvents: [],
     fullOffer: null,
   };
   session.receive(first as unknown as AgentMessage__Output);
-  // The model reads only plain manifests.
-  session.receive({ ...first, sequence: 1, report: null, fullOffer: {} } as unknown as AgentMessage__Output);
   return session;
 }

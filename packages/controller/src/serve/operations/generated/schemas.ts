@@ -847,7 +847,7 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
         type: 'string',
         enum: ['pending', 'offered', 'succeeded', 'failed', 'offline', 'untouched', 'undoing', 'undone'],
         description:
-          '`pending`: it is in a later batch; `offered`: in progress; `offline`: skipped, it gets the revision when it reconnects, or after the upgrade that `needsUpgrade` names; `untouched`: the rollout ended before its turn; `undoing`: it is being rolled back; `undone`: it was rolled back, and this was verified.',
+          '`pending`: it is in a later batch; `offered`: in progress; `offline`: skipped, it gets the revision when it reconnects; `untouched`: the rollout ended before its turn; `undoing`: it is being rolled back; `undone`: it was rolled back, and this was verified.',
       },
       batch: {
         type: 'integer',
@@ -871,11 +871,6 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
       },
       failure: { anyOf: [{ $ref: '#/components/schemas/Failure' }, { type: 'null' }] },
       retry: { $ref: '#/components/schemas/Retry', description: 'Absent if nothing is retried.' },
-      needsUpgrade: {
-        type: 'string',
-        enum: ['agent', 'controller'],
-        description: 'The node is still to be changed, but gets no manifest until this side is upgraded.',
-      },
       evidence: {
         type: 'array',
         items: { $ref: '#/components/schemas/Evidence' },
@@ -1221,12 +1216,6 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
         description: 'Oldest first. Absent: it was never renamed.',
       },
       agentVersion: { type: 'string' },
-      needsUpgrade: {
-        type: 'string',
-        enum: ['agent', 'controller'],
-        description:
-          'Its agent runs another release than the controller, and gets no new manifest until this side is upgraded.',
-      },
       facts: { type: 'object', additionalProperties: { type: 'string' } },
       enrolledAt: {
         type: 'integer',
@@ -5510,8 +5499,11 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
       },
       acceptsUploads: {
         type: 'boolean',
-        description:
-          'Whether the controller runs from Debian packages, and its host trusts a key. Older controllers omit it.',
+        description: 'Whether the controller runs from Debian packages, and its host trusts a key.',
+      },
+      undo: {
+        $ref: '#/components/schemas/UpgradeUndo',
+        description: "Absent: the controller can't return to its previous version.",
       },
     },
     required: ['controller', 'hostname', 'agents', 'available', 'upgrade'],
@@ -5528,7 +5520,7 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
         type: 'string',
         enum: ['controller', 'agents', 'rolling-back', 'succeeded', 'failed', 'aborted'],
         description:
-          '`controller`, `agents`: what is being upgraded; `rolling-back`: an agent failed, and the controller returns to its previous version; `succeeded`: no host failed, but some may have been skipped.',
+          '`controller`, `agents`: what is being upgraded; `rolling-back`: the controller returns to its previous version; `succeeded`: no host failed, but some may have been skipped.',
       },
       message: { type: 'string', description: 'What it is waiting for, or why it failed; may be empty.' },
       run: {
@@ -5550,6 +5542,23 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
       },
     },
     required: ['id', 'from', 'to', 'status', 'message', 'run', 'by', 'startedAt', 'endedAt'],
+    additionalProperties: false,
+  },
+  UpgradeUndo: {
+    description: 'What `upgrade.undo` would do.',
+    type: 'object',
+    properties: {
+      version: { type: 'string', description: 'The version to which the controller returns.' },
+      losesChangesSince: {
+        anyOf: [
+          { type: 'integer', description: 'Milliseconds since the epoch.', format: 'epoch-ms', minimum: 0 },
+          { type: 'null' },
+        ],
+        description:
+          "That version can't read the controller's data, and returns to the copy of this time; null: nothing is lost.",
+      },
+    },
+    required: ['version', 'losesChangesSince'],
     additionalProperties: false,
   },
   UpgradePlan: {
@@ -6204,25 +6213,27 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
     additionalProperties: false,
   },
   SaferDefaults: {
-    description: 'All of them, whether this cluster has them or not.',
+    description: 'All safety settings.',
     type: 'object',
     properties: { defaults: { type: 'array', items: { $ref: '#/components/schemas/SaferDefault' } } },
     required: ['defaults'],
     additionalProperties: false,
   },
   SaferDefault: {
-    description: 'A setting whose default is safer in new clusters than it once was.',
+    description: 'A setting that is safe by default.',
     type: 'object',
     properties: {
       name: { type: 'string', description: 'The key in `controller.yaml`, or for `network`, in the spec.' },
-      effect: { type: 'string', description: 'What turning it on does.' },
+      effect: { type: 'string', description: 'What its default does.' },
       state: {
         type: 'string',
         enum: ['on', 'off', 'fixed'],
-        description: '`fixed`: `controller.yaml` has the key.',
+        description:
+          '`on`: it has its default. `fixed`: that file has the key. `off`: an upgrade has left it off.',
       },
+      value: { type: 'string', description: 'The value in force, as the file would have it.' },
     },
-    required: ['name', 'effect', 'state'],
+    required: ['name', 'effect', 'state', 'value'],
     additionalProperties: false,
   },
   GitSource: {
@@ -10282,6 +10293,22 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
     },
     output: { $ref: '#/components/schemas/Upgrade' },
   },
+  'upgrade.undo': {
+    description:
+      'Returns at once. The controller restarts. `upgrade.get` shows whether it is possible, and what it loses.',
+    input: {
+      type: 'object',
+      properties: {
+        confirmed: {
+          type: 'boolean',
+          description: 'Also if that loses the changes since the upgrade.',
+          default: false,
+        },
+      },
+      additionalProperties: false,
+    },
+    output: { $ref: '#/components/schemas/Upgrade' },
+  },
   'user.list': {
     input: {
       type: 'object',
@@ -11167,8 +11194,7 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
     output: { $ref: '#/components/schemas/SaferDefaults' },
   },
   'setting.enable-defaults': {
-    description:
-      'They apply at once. Only `controller.yaml`, or for `network` the spec, can turn them off again.',
+    description: 'Applies at once. It only changes those that are `off`.',
     input: {
       type: 'object',
       properties: {
