@@ -11,4 +11,7 @@ lint:
   # These names were released before the rules applied.
   ignore: [shoal/v1]
 breaking:
-  use: [FILE]
+  use: [FILE, FIELD_NO_DELETE_UNLESS_NUMBER_RESERVED]
+  ignore_only:
+    # Only Shoal's own programs use the link, so a field may go if its number is reserved.
+    FIELD_NO_DELETE: [shoal/v1/link.proto]

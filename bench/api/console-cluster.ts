@@ -28,8 +28,6 @@ export async function fillCluster(controller: ControllerProcess, stops: (() => u
     const agent = new FakeAgent(address, identity);
     stops.push(() => agent.close());
     agents.push(agent);
-    agent.takesCertificates = true;
-    agent.runsApplications = true;
     agent.gossipAddress = `${addressOf(identity.node)}:9896`;
     await agent.connect();
   }

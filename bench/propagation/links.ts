@@ -1,5 +1,5 @@
 import { fileURLToPath } from 'node:url';
-import { canonicalJson, createLogger, type Manifest, type NodeReport } from '@shoal/common';
+import { canonicalJson, createLogger, type Manifest, type NodeReport, version } from '@shoal/common';
 import type { NodeIdentity } from '../../packages/agent/src/trust/enroll/stored-identity.js';
 import { enrollNodes } from '../shared/enroll-nodes.js';
 import { hostState, type SamplingLink, sendSamples, statusesOf } from './host.js';
@@ -76,7 +76,7 @@ export class Links {
       logger,
       identity: () => identity,
       hello: () => ({
-        agentVersion: 'bench',
+        agentVersion: version,
         instanceId: node,
         facts: {},
         site: 'default',

@@ -12,6 +12,7 @@ import {
   parseJoinToken,
   ShoalError,
   services,
+  version,
 } from '@shoal/common';
 import type { NodeIdentity } from '../../packages/agent/src/trust/enroll/stored-identity.js';
 
@@ -38,7 +39,7 @@ export async function* enrollNodes(
   const { keyPem, csrPem } = await createKeyAndCsr();
   for (const node of nodes) {
     const paced = delay(1000 / linksPerSecond);
-    const request = { secret, clusterId, node, site: 'default', csrPem, agentVersion: 'bench' };
+    const request = { secret, clusterId, node, site: 'default', csrPem, agentVersion: version };
     yield identityOf(await enroll(client, request), keyPem, Date.now());
     await paced;
   }

@@ -10,9 +10,6 @@ const { FakeAgent, enroll } = (await import(
 /** Without a loopback address, recipes take it for a host of its own. */
 class FakeHost extends FakeAgent {
   override facts = { supervisor: 'systemd' };
-  override takesCertificates = true;
-  override takesSigningKeys = true;
-  override runsApplications = true;
 
   override send(message: AgentMessage): void {
     super.send({ ...message, ...(message.hello && { hello: { ...message.hello, gossipAddress: '' } }) });

@@ -1,9 +1,10 @@
 import { execFileSync } from 'node:child_process';
-import { cp, readdir, readFile, writeFile } from 'node:fs/promises';
+import { cp, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { installed, needs } from '@shoal/common/testing/needs';
 import t, { type Test } from 'tap';
 import { temporaryDirectory } from '../demo.js';
+import { lastRelease } from '../lab/cluster/released-packages.js';
 import { run } from '../lab/machine/command.js';
 
 const root = join(import.meta.dirname, '../../..');
@@ -31,23 +32,24 @@ t.test('the typed API passes buf lint', { skip }, async (t) => {
   t.match(await faults('lint', copy), 'lower_snake_case', 'a wrong name is found');
 });
 
-t.test('nothing that was released has changed', { skip: skip || needs('git', 'git-history') }, async (t) => {
-  const entries = await readdir(join(root, 'test/integration/released'), { withFileTypes: true });
-  const commits = entries.filter((entry) => entry.isDirectory()).map(({ name }) => name);
-  t.ok(commits.length >= 2);
-  const renumbered = await edited(t, 'shoal/v1/operations.proto', / operation = 1;/, ' operation = 999;');
-  for (const commit of commits) {
+t.test(
+  'nothing that the last release offered has changed',
+  { skip: skip || needs('git', 'git-history') },
+  async (t) => {
     const released = await temporaryDirectory(t);
-    const input = execFileSync('git', ['archive', `${commit}:proto`], { cwd: root, maxBuffer: 2 ** 28 });
+    const input = execFileSync('git', ['archive', `${lastRelease}:proto`], { cwd: root, maxBuffer: 2 ** 28 });
     execFileSync('tar', ['-x', '-C', released], { input });
-    t.equal(await faults('breaking', proto, '--against', released), '', commit);
+    t.equal(await faults('breaking', proto, '--against', released), '');
+    const renumbered = await edited(t, 'shoal/v1/operations.proto', / operation = 1;/, ' operation = 999;');
     t.match(
       await faults('breaking', renumbered, '--against', released),
       'was deleted',
       'a new number is found',
     );
-  }
-});
+    const link = await edited(t, 'shoal/v1/link.proto', / task_order = 40;/, ' task_order = 999;');
+    t.match(await faults('breaking', link, '--against', released), 'without reserving', 'also on the link');
+  },
+);
 
 t.test('once the typed API is released, a renamed field is a breaking change', { skip }, async (t) => {
   const copy = await edited(t, 'shoal/api/v1/specs.proto', / based_on =/, ' base =');

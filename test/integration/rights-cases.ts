@@ -177,7 +177,6 @@ export const cases: Readonly<Record<string, Case>> = {
   },
   'service.files': {
     aim: ({ node, service }) => ({ name: service, node }),
-    fails: /^application-agent-too-old$/,
   },
   ...each('task.list task.runs', { aim: ({ service }) => ({ service }), names: 'service' }),
   'task.get': {

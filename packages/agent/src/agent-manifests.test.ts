@@ -72,7 +72,6 @@ t.test('a compressed manifest counts only with a valid head for this node and co
   const { controller, start } = await world(t);
   const { agent, converger } = await start();
   await until('the link', () => agent.status().cluster?.link === 'connected');
-  t.equal(controller.messages[0]?.hello?.compressedManifests, true);
   const whole = controller.offerOf(manifest());
   const head = manifestHead(manifest(), whole.hash ?? '');
   const content = manifestContent(manifest());
@@ -102,7 +101,6 @@ t.test('a head for several nodes counts only for those that it lists', async (t)
   const { controller, start } = await world(t);
   const { agent, converger } = await start();
   await until('the link', () => agent.status().cluster?.link === 'connected');
-  t.equal(controller.messages[0]?.hello?.sharedHeads, true);
   const whole = controller.offerOf(manifest());
   const { node } = manifest();
   const head = sharedHead(manifest(), whole.hash ?? '', ['node-2', node]);
@@ -134,7 +132,6 @@ t.test(
     const { controller, start } = await world(t);
     const { agent, converger } = await start();
     await until('the link', () => agent.status().cluster?.link === 'connected');
-    t.equal(controller.messages[0]?.hello?.manifestDeltas, true);
     const first = controller.offerOf(manifest({ revision: 1 }));
     controller.send({ offer: first });
     await until('the whole one', () => converger.offers.length === 1);

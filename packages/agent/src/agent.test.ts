@@ -30,12 +30,11 @@ t.test('answers requests on the link', async (t) => {
   t.equal(controller.messages.at(-1)?.report?.full, true);
 });
 
-t.test('announces the capability of each request, and responds with its id', async (t) => {
+t.test('responds to each request with its id', async (t) => {
   const { controller, start } = await world(t);
   const { agent } = await start();
   await until('the link', () => agent.status().cluster?.link === 'connected');
-  for (const [id, { response, capability, bareId }] of Object.entries(agentRequests)) {
-    if (capability) t.equal(controller.messages[0]?.hello?.[capability], true, capability);
+  for (const [id, { response, bareId }] of Object.entries(agentRequests)) {
     controller.send({ [id]: bareId ? id : { id } });
     const message = await until(response, () => controller.messages.find((one) => one[response]));
     t.equal(message[response]?.id, id);

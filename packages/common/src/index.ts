@@ -91,6 +91,7 @@ export * from './base/time/schedule.js';
 export * from './base/time/time-left.js';
 export * from './base/time/utc-time.js';
 export * from './base/version.js';
+export * from './base/version-skew.js';
 export * from './license/clock/clock-offset.js';
 export { createTrustedClock, leapHoldMs } from './license/clock/create-trusted-clock.js';
 export * from './license/clock/describe-clock.js';

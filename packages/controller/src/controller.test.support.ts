@@ -74,8 +74,6 @@ export async function agents(
   t: Test,
   controller: RunningController,
   names: readonly string[],
-  takesCertificates = false,
-  runsApplications = false,
 ): Promise<FakeAgent[]> {
   const { token } = await controller.parts.tokens.create({
     ttlMs: 60_000,
@@ -89,8 +87,6 @@ export async function agents(
       await enroll(controller.addresses.grpc, token, name),
     );
     t.teardown(() => agent.close());
-    agent.takesCertificates = takesCertificates;
-    agent.runsApplications = runsApplications;
     await agent.connect();
     made.push(agent);
   }
@@ -99,6 +95,20 @@ export async function agents(
     () => controller.parts.nodes.views().filter((node) => node.connected).length === names.length,
   );
   return made;
+}
+
+/** Connects the agent again, as this version. */
+export async function reconnectAs(
+  { parts }: RunningController,
+  agent: FakeAgent,
+  version: string,
+): Promise<void> {
+  const view = () => parts.nodes.view(agent.identity.node);
+  agent.disconnect();
+  await until('the link to close', () => !view().connected);
+  agent.version = version;
+  await agent.connect();
+  await until('its hello', () => view().agentVersion === version);
 }
 
 /** Applies a spec. */

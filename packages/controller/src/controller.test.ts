@@ -345,47 +345,39 @@ t.test('a gap in the sequence makes the controller ask for a full report', async
   await until('the partial report', () => parts.nodes.view('a').status === 'unhealthy');
 });
 
-t.test(
-  'a node gets a delta, or the complete manifest if it is too old for deltas or asks for it',
-  async (t) => {
-    const directory = fixture(t);
-    const controller = await start(t, directory);
-    const [a, b, old] = (await agents(t, controller, ['a', 'b', 'old'])) as [FakeAgent, FakeAgent, FakeAgent];
-    for (const agent of [a, b]) {
-      agent.disconnect();
-      agent.deltas = 'taken';
-      await agent.connect();
-    }
-    b.deltas = 'refused';
-    const ways = (agent: FakeAgent): string[] =>
-      agent.received.flatMap(({ offer }) =>
-        offer === null ? [] : [offer.delta === null ? 'whole' : 'delta'],
-      );
-    const bodies = (agent: FakeAgent): unknown[] =>
-      agent.offers.map(({ services }) => services[0]?.params['body']);
-    // Long enough for a delta to be smaller.
-    const page = (word: string): string => specOf(JSON.stringify(`${'x'.repeat(2000)} ${word}`));
-    for (const [index, word] of ['one', 'two', 'three'].entries()) {
-      await apply(controller, page(word));
-      await ended(controller, index + 1);
-    }
-    t.same(ways(a), ['whole', 'delta', 'delta']);
-    t.same(
-      ways(b),
-      ['whole', 'delta', 'whole', 'whole'],
-      'after a refusal, complete manifests until it reconnects',
-    );
-    t.same(ways(old), ['whole', 'whole', 'whole']);
-    t.same(bodies(a), bodies(old));
-    t.same(bodies(b), bodies(old));
-    const deltas = a.received.flatMap(({ offer }) => offer?.delta ?? []);
-    t.ok(deltas.every(({ size, parts }) => size > 2000 && deltaBytes(parts) < 400));
-    await controller.stop();
-    const again = await start(t, directory, { grpc: { listen: controller.addresses.grpc } });
-    await a.connect();
-    await until('a is connected', () => again.parts.nodes.view('a').connected);
-    await apply(again, page('four'));
-    await until('a runs it', () => a.offers.length === 4);
-    t.equal(ways(a).at(-1), 'delta', 'also based on a manifest from before the restart');
-  },
-);
+t.test('a node gets a delta, or the complete manifest if it asks for it', async (t) => {
+  const directory = fixture(t);
+  const controller = await start(t, directory);
+  const [a, b] = (await agents(t, controller, ['a', 'b'])) as [FakeAgent, FakeAgent];
+  b.refusesDeltas = true;
+  const ways = (agent: FakeAgent): string[] =>
+    agent.received.flatMap(({ offer }) => (offer === null ? [] : [offer.delta === null ? 'whole' : 'delta']));
+  const bodies = (agent: FakeAgent): unknown[] =>
+    agent.offers.map(({ services }) => services[0]?.params['body']);
+  // Long enough for a delta to be smaller.
+  const page = (word: string): string => specOf(JSON.stringify(`${'x'.repeat(2000)} ${word}`));
+  for (const [index, word] of ['one', 'two', 'three'].entries()) {
+    await apply(controller, page(word));
+    await ended(controller, index + 1);
+  }
+  t.same(ways(a), ['whole', 'delta', 'delta']);
+  t.same(
+    ways(b),
+    ['whole', 'delta', 'whole', 'whole'],
+    'after a refusal, complete manifests until it reconnects',
+  );
+  t.same(
+    bodies(a),
+    ['one', 'two', 'three'].map((word) => `${'x'.repeat(2000)} ${word}`),
+  );
+  t.same(bodies(b), bodies(a));
+  const deltas = a.received.flatMap(({ offer }) => offer?.delta ?? []);
+  t.ok(deltas.every(({ size, parts }) => size > 2000 && deltaBytes(parts) < 400));
+  await controller.stop();
+  const again = await start(t, directory, { grpc: { listen: controller.addresses.grpc } });
+  await a.connect();
+  await until('a is connected', () => again.parts.nodes.view('a').connected);
+  await apply(again, page('four'));
+  await until('a runs it', () => a.offers.length === 4);
+  t.equal(ways(a).at(-1), 'delta', 'also based on a manifest from before the restart');
+});

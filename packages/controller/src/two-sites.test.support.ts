@@ -111,7 +111,6 @@ export async function twoSites(t: Test, config: ControllerOptions['config'] = {}
     agents.get(identity.node)?.close();
     agents.set(identity.node, agent);
     t.teardown(() => agent.close());
-    agent.takesCertificates = true;
     await agent.connect(site);
     return agent;
   }

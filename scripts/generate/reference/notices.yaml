@@ -584,9 +584,17 @@ Updates:
     means: An upgrade of Shoal failed before it reached the agents. The notice stays for a day.
     remedy: Read the error with `shoal upgrade show`, fix its cause, and start the upgrade again.
   versions-differ:
-    shows: ["The controller runs version …, but these agents don't"]
-    means: Some agents run another version than the controller. Specs that use newer features can't run on older agents.
-    remedy: "[Upgrade](docs/guides/upgrade.md) the remaining hosts."
+    shows:
+      [
+        "These nodes keep serving, but get no changes until their agents are upgraded",
+        "These nodes keep serving, but get no changes until the controller is upgraded",
+        These agents run another patch version,
+      ]
+    means: >-
+      Some agents run another version than the controller. An agent of another release keeps its services as they are. It
+      still reports, can be drained, and gets its lease, certificates and keys. Rollouts skip its node, which catches up
+      after the upgrade. A different patch version changes nothing.
+    remedy: Run [`shoal upgrade`](docs/guides/upgrade.md). It names the hosts that it can't upgrade, and the command to run on them.
 
 Licenses and leases:
   license-expiring:

@@ -22,6 +22,14 @@ export function seeAction(command: string, link: string | null = null): NoticeAc
   return { code: 'see', text: 'See', command, link };
 }
 
+/** For a node whose agent runs another release than the controller. */
+export const upgradeAction: NoticeAction = {
+  code: 'upgrade',
+  text: 'Upgrade',
+  command: 'shoal upgrade',
+  link: '/maintenance',
+};
+
 /** Advises to correct the spec of a revision that was rejected. */
 export function correctAction(revision: number): NoticeAction {
   const link = `/apply?from=${revision}`;

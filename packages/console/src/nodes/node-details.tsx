@@ -138,7 +138,12 @@ export function Facts({ node }: { node: NodeView }): JSX.Element {
     ...(node.lease === null ? [] : [['tier', node.lease.tier] as const]),
     ['agent', node.connected ? 'connected' : 'offline'],
     ['last seen', node.connected ? 'now' : <Time key="seen" at={node.lastSeenAt} none="never" />],
-    ['agent version', node.agentVersion || '–'],
+    [
+      'agent version',
+      node.needsUpgrade
+        ? `${node.agentVersion} (gets no changes until the ${node.needsUpgrade} is upgraded)`
+        : node.agentVersion || '–',
+    ],
     ['enrolled', <Time key="enrolled" at={node.enrolledAt} />],
     ['certificate expires', <Time key="expires" at={node.certificateExpiresAt} />],
     ...Object.entries(node.facts)

@@ -7,7 +7,7 @@ const words: readonly (readonly [RolloutNodeStatus, string])[] = [
   ['undoing', 'rolling back'],
   ['undone', 'rolled back'],
   ['failed', 'failed'],
-  ['offline', 'offline'],
+  ['offline', 'skipped'],
   ['pending', 'waiting'],
   ['untouched', 'untouched'],
 ];

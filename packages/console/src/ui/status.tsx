@@ -173,7 +173,15 @@ export function RolloutBadge({
   );
 }
 
+const needsUpgradeLook = look(
+  'warn',
+  'behind',
+  'needs upgrade',
+  'Gets no changes until you run shoal upgrade',
+);
+
 export function RolloutNodeBadge({ node }: { node: RolloutView['nodes'][number] }): JSX.Element {
+  if (node.needsUpgrade) return <Badge shown={needsUpgradeLook} />;
   const shown = rolloutNodeLooks[node.status] ?? unknown(node.status);
   const prefix = node.status === 'undone' ? partly({ nodes: [node] }) : '';
   return <Badge shown={{ ...shown, word: prefix + shown.word }} />;

@@ -242,18 +242,6 @@ t.test('lost files are reported, block no other change, and can be uploaded agai
   t.same(await uploadKeeper.notices(), []);
 });
 
-t.test('an older agent is only refused for a service with an upload', async (t) => {
-  const { controller, nodes } = await cluster(t);
-  for (const node of nodes) {
-    node.fetchesUploads = false;
-    await node.connect();
-  }
-  const plan = (uploads = {}) =>
-    controller.parts.planner.plan({ spec: sites(), file: 'f', onNodes: false, uploads }, admin);
-  await t.resolves(plan());
-  await t.rejects(plan({ site: `site.tgz@sha256:${sha256('')}` }), /n1 is too old for the upload/);
-});
-
 t.test('each controller gets a copy, also one that was away', { skip: needs('etcd') }, async (t) => {
   const controllers = await startControllers(t);
   const first = await controllers.leader();

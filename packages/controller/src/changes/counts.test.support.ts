@@ -63,9 +63,6 @@ export async function countedCluster(
       const agent = new FakeAgent(grpc, await enroll(grpc, token, name, site));
       t.teardown(() => agent.close());
       agent.facts = { memoryBytes: String(4 * 1024 ** 3), arch: 'x64' };
-      agent.takesCertificates = true;
-      agent.takesSigningKeys = true;
-      agent.runsApplications = true;
       agents.set(name, agent);
       await agent.connect(site);
       await until(`${name} has reported`, () => nodes.view(name).status !== 'new');

@@ -22,11 +22,7 @@ const file = 'cluster.yaml';
 
 async function cluster(t: Test, services?: object) {
   const controller = await start(t, fixture(t, ['web', 'db']));
-  const nodes = (await agents(t, controller, ['n1', 'n2', 'n3'], false, true)) as [
-    FakeAgent,
-    FakeAgent,
-    FakeAgent,
-  ];
+  const nodes = (await agents(t, controller, ['n1', 'n2', 'n3'])) as [FakeAgent, FakeAgent, FakeAgent];
   const { uploads, serviceReleases, specChanges, rollouts, manifests } = controller.parts;
   const done = async (change: Promise<ApplyResult> | ApplyResult) => {
     const { revision } = await change;

@@ -6,7 +6,7 @@ import { admin, agents, ended, options } from '../controller.test.support.js';
 const controller = await startController(options(t.testdir(), { blueprints: [] }));
 t.teardown(() => controller.stop());
 const { planner, specChanges, nodes } = controller.parts;
-const [a, b] = await agents(t, controller, ['a', 'b', 'old'], true);
+const [a, b] = await agents(t, controller, ['a', 'b', 'old']);
 
 async function report(agent: typeof a, name: string, supervisor: string): Promise<void> {
   if (agent === undefined) throw new Error('an agent is missing');

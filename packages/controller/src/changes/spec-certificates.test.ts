@@ -19,7 +19,7 @@ const directory = t.testdir({
 let aheadMs = 0;
 const controller = await startController({ ...options(directory), now: () => Date.now() + aheadMs });
 t.teardown(() => controller.stop());
-await agents(t, controller, ['a'], true);
+await agents(t, controller, ['a']);
 const { specChanges, planner, certificates } = controller.parts;
 const skip = needs('openssl');
 let files: ReturnType<TestAuthority['issue']>;

@@ -26,7 +26,7 @@ const logger = createLogger({
 });
 const controller = await startController({ ...options(directory), logger });
 t.teardown(() => controller.stop());
-const [agent] = await agents(t, controller, ['a'], true);
+const [agent] = await agents(t, controller, ['a']);
 const { specChanges, planner, certificates, certificateDelivery, secrets } = controller.parts;
 const { vault, store } = controller.parts as unknown as CoreModules;
 

@@ -7,6 +7,7 @@ import {
   drainedWords,
   type FailureView,
   intendedChanges,
+  listed,
   type Plan,
   type PlanNode,
   rolloutSettings,
@@ -27,7 +28,6 @@ import { servicesOf } from '../fleet/nodes/observe.js';
 import { primaryChange } from '../fleet/nodes/primaries-last.js';
 import { isHealthy } from '../fleet/nodes/report.js';
 import { desiredManifest, type Targets } from '../fleet/nodes/targets.js';
-import { TruncatedTags } from '../fleet/nodes/truncated-tags.js';
 import { touchedServices } from '../fleet/rollout/change-summary.js';
 import { planRollout } from '../fleet/rollout/plan-rollout.js';
 import type { Rollouts } from '../fleet/rollout/rollouts.js';
@@ -253,7 +253,7 @@ export class SpecPlanner {
         ...Object.keys(spec.rollout?.rehearsal?.paths ?? {})
           .filter((name) => !Object.hasOwn(spec.services, name))
           .map((name) => `rollout.rehearsal.paths: unknown service "${name}"`),
-        ...new TruncatedTags(content.spec, blueprints, nodes.views()).warnings(),
+        ...this.#upgradeWarnings(planned),
         ...this.#drainWarnings(planned),
       ],
     };
@@ -305,6 +305,18 @@ export class SpecPlanner {
     return { owned, warnings, isPartial: only !== undefined || rollouts.current.some(isOpen) };
   }
 
+  #upgradeWarnings(planned: readonly PlanNode[]): string[] {
+    const { nodes } = this.#deps;
+    return (['agent', 'controller'] as const).flatMap((side) => {
+      const names = planned
+        .filter(({ node, action }) => action !== 'same' && nodes.connection(node)?.needsUpgrade === side)
+        .map(({ node }) => node);
+      return names.length === 0
+        ? []
+        : `This change doesn't reach ${listed(names, 5)} until the ${side} is upgraded. Run: shoal upgrade`;
+    });
+  }
+
   /** `only`: the services that change. Default: all. */
   #nextManifests(compiler: SpecCompiler, only: readonly string[] | undefined): NodeChange[] {
     const { nodes } = this.#deps;
@@ -340,7 +352,7 @@ export class SpecPlanner {
     if (change.action === 'same') return change;
     const failures = [...(measured?.failed ? [measured.failed] : []), ...this.#failedNow(place)];
     const planned = { ...change, ...knownRefusal(failures, next.hash) };
-    nodes.offers.check(nodes.connection(place.name), next);
+    nodes.offers.check(next);
     if (!onNodes) return planned;
     return this.#dryRun(planned, next, creation, spec);
   }
@@ -364,6 +376,7 @@ export class SpecPlanner {
     const { nodes, manifests, certificateDelivery } = this.#deps;
     try {
       const session = nodes.session(planned.node);
+      session.ask.checkVersion();
       const request = {
         manifest: manifests.sign(next),
         secrets: nodes.offers.sealed(session, next.manifest, creation.secrets),

@@ -17,7 +17,6 @@ async function upgrade({ parts }: RunningController, agent: FakeAgent): Promise<
   const { node } = agent.identity;
   agent.disconnect();
   await until('the link to close', () => !parts.nodes.view(node).connected);
-  agent.takesCertificates = true;
   await agent.connect();
 }
 

@@ -10,7 +10,7 @@ import type { FakeAgent } from '../serve/link/fake-agent.test.support.js';
 let aheadMs = 0;
 const controller = await startController({ ...options(fixture(t)), now: () => Date.now() + aheadMs });
 t.teardown(() => controller.stop());
-const [a, b] = (await agents(t, controller, ['a', 'b'], true)) as [FakeAgent, FakeAgent];
+const [a, b] = (await agents(t, controller, ['a', 'b'])) as [FakeAgent, FakeAgent];
 const { specChanges, planner, signingKeys, nodes, timeline } = controller.parts;
 
 /** The declarations are on line 2. Each service runs on the node with its name, and is on a line of its own. */
@@ -77,7 +77,6 @@ t.test('only nodes that sign get private keys', async (t) => {
   for (const agent of [a, b]) {
     agent.disconnect();
     await until('the link to close', () => !nodes.view(agent.identity.node).connected);
-    agent.takesSigningKeys = true;
     await agent.connect();
   }
   await apply(specOf('login: {}', { a: signs, b: validates }));

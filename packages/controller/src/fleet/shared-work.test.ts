@@ -20,41 +20,26 @@ function signedFor({ received }: FakeAgent): unknown {
   return nodes ?? node;
 }
 
-t.test(
-  'nodes share a signature if they get the same content together, and their agents accept that',
-  async (t) => {
-    const controller = await start(t, fixture(t));
-    const all = await agents(t, controller, ['a', 'b', 'old', 'other', 'z']);
-    for (const agent of all) {
-      agent.disconnect();
-      agent.deltas = 'taken';
-      agent.sharedHeads = agent.identity.node !== 'old';
-      await agent.connect();
-    }
-    // Long enough for a delta to be smaller.
-    const page = (word: string): string => `${'x'.repeat(2000)}${word}`;
-    const rollOut = async (word: string, strategy: string): Promise<void> => {
-      const more = `    perNode: {other: {body: ${page(`other${word}`)}}}\nrollout: {strategy: ${strategy}}\n`;
-      await ended(controller, (await apply(controller, specOf(page(word), more))).revision);
-    };
-    await rollOut('one', 'all-at-once');
-    await rollOut('two', 'all-at-once');
-    const shared = ['a', 'b', 'z'];
-    t.strictSame(all.map(signedFor), [shared, shared, 'old', 'other', shared]);
-    t.strictSame(
-      all.map(({ offers }) => `${offers.at(-1)?.node} ${offers.at(-1)?.services[0]?.params['body']}`),
-      [
-        `a ${page('two')}`,
-        `b ${page('two')}`,
-        `old ${page('two')}`,
-        `other ${page('othertwo')}`,
-        `z ${page('two')}`,
-      ],
-    );
-    await rollOut('three', 'one-by-one');
-    t.strictSame(all.map(signedFor), ['a', 'b', 'old', 'other', 'z'], 'nothing is signed before its turn');
-  },
-);
+t.test('nodes share a signature if they get the same content together', async (t) => {
+  const controller = await start(t, fixture(t));
+  const all = await agents(t, controller, ['a', 'b', 'other', 'z']);
+  // Long enough for a delta to be smaller.
+  const page = (word: string): string => `${'x'.repeat(2000)}${word}`;
+  const rollOut = async (word: string, strategy: string): Promise<void> => {
+    const more = `    perNode: {other: {body: ${page(`other${word}`)}}}\nrollout: {strategy: ${strategy}}\n`;
+    await ended(controller, (await apply(controller, specOf(page(word), more))).revision);
+  };
+  await rollOut('one', 'all-at-once');
+  await rollOut('two', 'all-at-once');
+  const shared = ['a', 'b', 'z'];
+  t.strictSame(all.map(signedFor), [shared, shared, 'other', shared]);
+  t.strictSame(
+    all.map(({ offers }) => `${offers.at(-1)?.node} ${offers.at(-1)?.services[0]?.params['body']}`),
+    [`a ${page('two')}`, `b ${page('two')}`, `other ${page('othertwo')}`, `z ${page('two')}`],
+  );
+  await rollOut('three', 'one-by-one');
+  t.strictSame(all.map(signedFor), ['a', 'b', 'other', 'z'], 'nothing is signed before its turn');
+});
 
 t.test('nodes with different manifests share the services that they have in common', async (t) => {
   const controller = await start(t, fixture(t, ['web', 'api']));
@@ -93,9 +78,6 @@ t.test('a spec that was parsed for a commit is used for that text only', async (
 t.test('a node whose services come from several revisions gets deltas too', async (t) => {
   const controller = await start(t, fixture(t, ['web', 'api']));
   const [, b] = (await agents(t, controller, ['a', 'b'])) as [FakeAgent, FakeAgent];
-  b.disconnect();
-  b.deltas = 'taken';
-  await b.connect();
   const change = (web: string, api: string, strategy?: string) =>
     apply(controller, twoServices(web, `${'x'.repeat(2000)}${api}`, strategy));
   await ended(controller, (await change('w1', 'a1')).revision);

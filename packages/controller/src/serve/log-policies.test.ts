@@ -1,9 +1,7 @@
 import type { ShoalError } from '@shoal/common';
-import { until } from '@shoal/common/testing/until';
 import t from 'tap';
 import { ResolvedScope } from '../base/callers/resolved-scope.js';
 import { admin, agents, apply, ended, fixture, start } from '../controller.test.support.js';
-import type { FakeAgent } from './link/fake-agent.test.support.js';
 
 const url = 'https://127.0.0.1:4318';
 const specWith = (logs: object | undefined, blueprint = 'nginx'): string =>
@@ -16,7 +14,7 @@ const specWith = (logs: object | undefined, blueprint = 'nginx'): string =>
 t.test('the setting "logs" of a service', async (t) => {
   const controller = await start(t, fixture(t));
   const { planner, nodes, secrets, services } = controller.parts;
-  const [agent] = (await agents(t, controller, ['a', 'b'])) as [FakeAgent];
+  await agents(t, controller, ['a', 'b']);
   const plan = (spec: string) => planner.plan({ spec, file: 'cluster.yaml', onNodes: false }, admin);
   const roll = async (logs?: object) => ended(controller, (await apply(controller, specWith(logs))).revision);
   const token = { secret: 'token' };
@@ -91,17 +89,5 @@ t.test('the setting "logs" of a service', async (t) => {
       { siteOf: () => 'x', runs: () => true },
     );
     t.same(await services.logNotes({}, scope), []);
-  });
-
-  await t.test('an agent that would ignore it is refused', async (t) => {
-    await roll();
-    agent.disconnect();
-    await until('the link to close', () => !nodes.view('a').connected);
-    agent.takesLogPolicies = false;
-    await agent.connect();
-    await t.resolves(plan(specWith({})));
-    await t.rejects(plan(specWith({ sample: {} })), {
-      message: /^The agent on a is too old for the setting "logs" of service "web"/,
-    });
   });
 });

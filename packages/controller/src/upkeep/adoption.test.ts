@@ -89,8 +89,8 @@ t.test('nothing is committed if the host changed, has a problem, or has an old a
   await refused('adoption-impossible');
   a.programs = [];
   await refused('adoption-nothing-found');
-  a.programs = undefined;
+  a.version = '0.0.1';
   await a.connect();
-  await refused('adoption-agent-too-old');
+  await refused('node-agent-outdated');
   t.same([await controller.parts.secrets.list(), await controller.parts.revisions.list(1)], [[], []]);
 });

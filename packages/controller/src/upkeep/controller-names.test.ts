@@ -1,11 +1,21 @@
 import { once } from 'node:events';
+import { version } from '@shoal/common';
 import { until } from '@shoal/common/testing/until';
 import t, { type Test } from 'tap';
 import { updateJson } from '../base/store/json.js';
 import { keys } from '../base/store/keys.js';
 import { LmdbStore } from '../base/store/lmdb-store.js';
 import type { RunningController } from '../controller.js';
-import { admin, agents, apply, ended, fixture, specOf, start } from '../controller.test.support.js';
+import {
+  admin,
+  agents,
+  apply,
+  ended,
+  fixture,
+  reconnectAs,
+  specOf,
+  start,
+} from '../controller.test.support.js';
 import { DrainRequests } from '../fleet/nodes/drain-requests.js';
 import { enroll, FakeAgent, renew } from '../serve/link/fake-agent.test.support.js';
 
@@ -55,7 +65,9 @@ t.test('a rename that is not safe is refused, and changes nothing', async (t) =>
   await t.rejects(rename('a', 'b'), { name: 'ShoalError', reason: 'node-name-taken' });
   await t.rejects(rename('a', 'controller'), { name: 'ShoalError', reason: 'node-name-reserved' });
   await t.rejects(rename('x', 'c'), { name: 'ShoalError', reason: 'node-unknown' });
+  await reconnectAs(controller, b, '0.0.1');
   await t.rejects(rename('b', 'c'), { name: 'ShoalError', reason: 'node-agent-outdated' });
+  await reconnectAs(controller, b, version);
   a.behavior = 'fail';
   await apply(controller, named('two'));
   await ended(controller, 2);

@@ -12,6 +12,7 @@ import {
   ended,
   fixture,
   logger,
+  reconnectAs,
   start,
 } from '../controller.test.support.js';
 import { operations } from '../features.js';
@@ -30,14 +31,11 @@ const specWith = (web: object, rollout = {}) =>
     },
   });
 
-/** The service web runs on a and b. Their agents are those of the previous release. */
+/** The service web runs on a and b. */
 async function cluster(t: Test) {
   const directory = fixture(t);
   const additions = {
     acting: 'actions: [{ name: import, description: Import, command: [/bin/true] }]',
-    logging: 'logs: [{ source: output, stdout: true, parser: logfmt }]',
-    counting:
-      'logs: [{ source: output, stdout: true, parser: json, traffic: { status: "{{ params.body }}" } }]',
   };
   for (const [name, more] of Object.entries(additions)) {
     await mkdir(join(directory, 'blueprints', name));
@@ -56,53 +54,19 @@ async function cluster(t: Test) {
   return { controller, parts, dispatcher, a, b };
 }
 
-t.test('an older agent is refused what it would misread or ignore', async (t) => {
-  const { parts } = await cluster(t);
-  const download = { url: 'http://127.0.0.1/web', sha256: 'a'.repeat(64) };
-  for (const web of [
-    { params: { body: { text: ['a', 'b'] } } },
-    { params: { body: { host: 'db' } } },
-    { blueprint: 'app', params: download },
-    { blueprint: 'logging' },
-    { blueprint: 'counting' },
-  ]) {
-    await t.rejects(
-      parts.planner.plan({ spec: specWith(web), file: 'cluster.yaml', onNodes: false }, admin),
-      { message: /^The agent on a is too old for .* of service "web". Upgrade it first: shoal upgrade/ },
-      JSON.stringify(web),
-    );
-  }
-  const refusal = { reason: 'application-agent-too-old', message: /on a is too old/, hint: /shoal upgrade/ };
+t.test('an outdated agent runs no action, shows no files and restarts nothing', async (t) => {
+  const { controller, parts, a, b } = await cluster(t);
+  for (const agent of [a, b]) await reconnectAs(controller, agent, '0.0.1');
+  const refusal = {
+    reason: 'node-agent-outdated',
+    message: /on a runs version 0.0.1/,
+    hint: /shoal upgrade/,
+  };
   await t.rejects(parts.serviceControl.run({ name: 'web', action: 'import' }, admin), refusal);
   await t.rejects(parts.serviceControl.files({ name: 'web' }), refusal);
   const { nodes } = await parts.serviceControl.control({ name: 'web', command: 'restart' }, admin);
-  const skipped = { status: 'skipped', message: /too old.*shoal upgrade/ };
+  const skipped = { status: 'skipped', message: 'the agent must be upgraded first: shoal upgrade' };
   t.match(nodes, [skipped, skipped]);
-});
-
-t.test('an agent that would drop the arguments of a task, or healthHost, is refused them', async (t) => {
-  const { parts, a } = await cluster(t);
-  a.disconnect();
-  await until('the link to close', () => !parts.nodes.view('a').connected);
-  a.runsApplications = true;
-  a.fetchesUploads = false;
-  await a.connect();
-  const plan = (more: object, params: object = { tasksOnly: true }) => {
-    const tasks = { manage: { command: ['true'], ...more } };
-    const spec = specWith({ blueprint: 'app', nodes: ['a'], params, tasks });
-    return parts.planner.plan({ spec, file: 'cluster.yaml', onNodes: false }, admin);
-  };
-  await t.resolves(plan({}));
-  await t.rejects(plan({ arguments: true }), /on a is too old for the task with arguments/);
-  const checked = {
-    package: 'shop',
-    command: ['shop'],
-    port: 8080,
-    healthPath: '/up',
-    healthHost: 'shop.example',
-  };
-  await t.rejects(plan({}, checked), /on a is too old for the healthHost/);
-  t.throws(() => parts.nodes.ask('a').action({ taskArguments: ['x'] }, 1000), /on a is too old/);
 });
 
 t.test('a restart reaches the nodes that a rolled-back revision would have left', async (t) => {
@@ -135,12 +99,7 @@ t.test('a stopped service counts as unavailable in a rollout', async (t) => {
 });
 
 t.test("the end of a failed action's output reaches the caller, but not the audit log", async (t) => {
-  const { parts, dispatcher, a } = await cluster(t);
-  a.disconnect();
-  await until('the link to close', () => !parts.nodes.view('a').connected);
-  a.runsApplications = true;
-  a.fetchesUploads = false;
-  await a.connect();
+  const { dispatcher, a } = await cluster(t);
   const input = { name: 'web', action: 'import', node: 'a' };
   const call = dispatcher.call('service.run', input, admin, signal);
   const asked = () => a.received.find(({ action }) => action)?.action?.id;

@@ -1,5 +1,4 @@
 import {
-  agentCapabilities,
   Backoff,
   type ControllerMessage__Output,
   type ErrorCode,
@@ -27,7 +26,6 @@ const refusals: ReadonlySet<ErrorCode> = new Set(['unauthenticated', 'permission
 
 /** Longest random delay between seeing a controller in the gossip and connecting to it, milliseconds. */
 const longestDelayMs = 2000;
-const capabilities = agentCapabilities();
 
 /** What the link needs from the agent. */
 export interface LinkOptions extends DispatchDeps {
@@ -225,7 +223,7 @@ export class ControllerLink {
       client,
       ...welcomeLimit(this.#options.longestWait?.()),
       outbox: this.#outbox,
-      hello: { ...this.#options.hello(), ...capabilities, claim: controller.claim ?? '' },
+      hello: { ...this.#options.hello(), claim: controller.claim ?? '' },
       report: () => this.#report(),
       checkClaim: (claim) => controller.check(claim),
       welcomed: (welcome) => this.#welcomed(welcome, identity),

@@ -88,6 +88,11 @@ function drainText({ draining, drainAsked, connected }: NodeView): string {
   return `${draining.length === 0 ? 'nothing yet' : does} (requested by an operator: ${requested})`;
 }
 
+function agentText({ agentVersion, needsUpgrade }: NodeView, paint: Palette): string {
+  if (needsUpgrade === undefined) return agentVersion || '-';
+  return paint.warn(`${agentVersion} (gets no changes until the ${needsUpgrade} is upgraded: shoal upgrade)`);
+}
+
 function nodeDetail(n: NodeView, paint: Palette): string {
   const hash = (h: { hash: string; revision: number } | null): string =>
     h === null ? '-' : `${shortHash(h.hash)} (revision ${h.revision})`;
@@ -101,7 +106,7 @@ function nodeDetail(n: NodeView, paint: Palette): string {
     ['address', n.address || '-'],
     ...(n.chosenAddress === undefined ? [] : [['chosen address', printable(n.chosenAddress)]]),
     ...(n.formerNames === undefined ? [] : [['former names', n.formerNames.join(', ')]]),
-    ['agent', n.agentVersion || '-'],
+    ['agent', agentText(n, paint)],
     ['enrolled', localTime(n.enrolledAt)],
     ['certificate until', localTime(n.certificateExpiresAt)],
     ['last seen', n.connected ? 'now' : ago(n.lastSeenAt)],

@@ -29,6 +29,7 @@ export function paintRolloutStatus(status: string, paint: Palette): string {
 }
 
 function paintNodeStatus(node: RolloutNodeView, paint: Palette): string {
+  if (node.needsUpgrade) return paint.warn('needs upgrade');
   return paintRolloutStatus(
     node.status === 'undone' ? `${partly({ nodes: [node] })}undone` : node.status,
     paint,
@@ -174,7 +175,7 @@ export function createProgress(
       }
       printed.set(n.node, n.status);
       const took = n.endedAt === null || n.startedAt === null ? '' : ` in ${seconds(n)}`;
-      const word = words[n.status] ?? paintNodeStatus(n, paint);
+      const word = (n.needsUpgrade ? undefined : words[n.status]) ?? paintNodeStatus(n, paint);
       lines.push(`${paint.bold(n.node)}: ${word}${took}`);
     }
     const isAtWork =

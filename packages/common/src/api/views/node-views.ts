@@ -136,6 +136,8 @@ export interface NodeView {
   /** Oldest first. Absent: it was never renamed. */
   readonly formerNames?: readonly string[];
   readonly agentVersion: string;
+  /** Its agent runs another release than the controller, and gets no new manifest until this side is upgraded. */
+  readonly needsUpgrade?: 'agent' | 'controller';
   readonly facts: Readonly<Record<string, string>>;
   readonly enrolledAt: Timestamp;
   readonly certificateExpiresAt: Timestamp;

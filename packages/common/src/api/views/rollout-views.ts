@@ -22,7 +22,7 @@ export type RolloutStatus =
 
 /**
  * `pending`: it is in a later batch; `offered`: in progress; `offline`: skipped, it gets the revision when it
- * reconnects; `untouched`: the rollout ended before its turn; `undoing`: it is being rolled back; `undone`:
+ * reconnects, or after the upgrade that `needsUpgrade` names; `untouched`: the rollout ended before its turn; `undoing`: it is being rolled back; `undone`:
  * it was rolled back, and this was verified.
  */
 export type RolloutNodeStatus =
@@ -48,6 +48,8 @@ export interface RolloutNodeView {
   readonly failure: FailureView | null;
   /** Absent if nothing is retried. */
   readonly retry?: RetryView;
+  /** The node is still to be changed, but gets no manifest until this side is upgraded. */
+  readonly needsUpgrade?: 'agent' | 'controller';
   /** For each service that changed. Absent until the node has succeeded, and in rollouts of earlier versions. */
   readonly evidence?: readonly EvidenceView[];
 }

@@ -47,6 +47,7 @@ export const failureTexts = {
   'interrupted-too-often': 'the agent was interrupted {times} times during this attempt',
   'offer-refused': '{detail}',
   'compile-failed': '{detail}',
+  'upgrade-needed': 'It gets no new manifest until the {side} is upgraded. Run: shoal upgrade',
   'deadline-offline': "It lost its connection and didn't reconnect within {limit} of the offer",
   'deadline-retrying': 'It still failed after {attempts} attempts: {detail}',
   'deadline-passed': "It didn't finish within {limit} (rollout.nodeDeadline). {detail}",

@@ -1,25 +1,24 @@
-import type { Capability } from './capabilities.js';
 import type { AgentMessage, AgentMessage__Output } from './generated/shoal/v1/AgentMessage.js';
 import type { ControllerMessage, ControllerMessage__Output } from './generated/shoal/v1/ControllerMessage.js';
 
 const table = {
-  stateCopy: { response: 'stateCopy', timeoutMs: 10_000, early: true },
+  stateCopy: { response: 'stateCopy', timeoutMs: 10_000, early: true, anyRelease: true },
   address: { response: 'addressResult', timeoutMs: 10_000, early: true },
-  pool: { response: 'poolResult', capability: 'reportsPools', timeoutMs: 2500 },
-  openRequests: { response: 'openRequestsResult', capability: 'reportsOpenRequests', timeoutMs: 10_000 },
-  answers: { response: 'answersResult', capability: 'givesEvidence', timeoutMs: 2500 },
-  findPrograms: { response: 'programsResult', capability: 'adopts', timeoutMs: 90_000, bareId: true },
+  pool: { response: 'poolResult', timeoutMs: 2500, anyRelease: true },
+  openRequests: { response: 'openRequestsResult', timeoutMs: 10_000, anyRelease: true },
+  answers: { response: 'answersResult', timeoutMs: 2500, anyRelease: true },
+  findPrograms: { response: 'programsResult', timeoutMs: 90_000, bareId: true },
   serviceReport: { response: 'serviceReportResult', capability: 'makesReports' },
   action: { response: 'actionResult', capability: 'runsApplications' },
-  serviceFiles: { response: 'serviceFilesResult', capability: 'runsApplications', timeoutMs: 25_000 },
-  leftovers: { response: 'leftoversResult', capability: 'runsApplications', timeoutMs: 60_000 },
-  findData: { response: 'findDataResult', capability: 'findsData', timeoutMs: 5000 },
+  serviceFiles: { response: 'serviceFilesResult', timeoutMs: 25_000 },
+  leftovers: { response: 'leftoversResult', timeoutMs: 60_000 },
+  findData: { response: 'findDataResult', timeoutMs: 5000 },
   check: { response: 'checkResult', timeoutMs: 60_000 },
   // Twice `probeTimeoutMs`.
-  probe: { response: 'probeResult', capability: 'probes', timeoutMs: 10_000 },
+  probe: { response: 'probeResult', timeoutMs: 10_000 },
   // Packages may have to be installed.
   repair: { response: 'repairResult', timeoutMs: 600_000 },
-  members: { response: 'membersResult', timeoutMs: 10_000 },
+  members: { response: 'membersResult', timeoutMs: 10_000, anyRelease: true },
 } as const;
 
 type Table = typeof table;
@@ -28,8 +27,11 @@ type Body<Message> = Message extends object ? Omit<Message, 'id'> : Record<strin
 interface Row {
   /** The field of `AgentMessage` that has the response, which repeats the request's id. */
   readonly response: ResponseField;
-  /** It is only sent to agents that have this. Default: to all. */
-  readonly capability?: Capability;
+  /**
+   * Also sent to agents of other releases, because an upgrade, a drain or a recovery needs it. Its messages must stay
+   * compatible. Default: it is refused for them.
+   */
+  readonly anyRelease?: boolean;
   /** How long the controller waits by default. Without it, each caller must say so. */
   readonly timeoutMs?: number;
   /** Handled before the drains, task, certificates and offer of the same message. Default: after them. */

@@ -7,7 +7,6 @@ import type { ProtoGrpcType as PeersTypes } from './generated/peers.js';
 import { serviceDescriptor } from './service-descriptor.js';
 
 export * from './agent-requests.js';
-export * from './capabilities.js';
 export type { AddControllerRequest__Output } from './generated/shoal/v1/AddControllerRequest.js';
 export type { AgentMessage, AgentMessage__Output } from './generated/shoal/v1/AgentMessage.js';
 export type { AnswersRequest, AnswersRequest__Output } from './generated/shoal/v1/AnswersRequest.js';

@@ -11,7 +11,7 @@ export interface Host {
    * Only a `ready` node gets new instances. `offline`: it has no connection. `missing`: the gossip doesn't see it
    * either.
    */
-  readonly state: 'ready' | 'drained' | 'offline' | 'missing';
+  readonly state: 'ready' | 'drained' | 'outdated' | 'offline' | 'missing';
   /** How long it has been missing, or else how long it hasn't, in ms. */
   readonly forMs: number;
 }

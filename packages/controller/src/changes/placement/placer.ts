@@ -79,7 +79,8 @@ export class Placer {
       const stateOf = (): Host['state'] => {
         if (isMissing) return 'missing';
         if (nodes.connection(name) === null || nodes.measured(name) === null) return 'offline';
-        return drains.get(name).includes('*') ? 'drained' : 'ready';
+        if (drains.get(name).includes('*')) return 'drained';
+        return nodes.connection(name)?.needsUpgrade ? 'outdated' : 'ready';
       };
       return {
         name,

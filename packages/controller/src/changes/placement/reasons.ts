@@ -33,6 +33,8 @@ function whyNot(why: Stop['why'], { memoryBytes, moveAfterMs }: Demand): string 
       return 'online for too short a time';
     case 'drained':
       return 'drained';
+    case 'outdated':
+      return 'waiting for shoal upgrade';
     case 'offline':
     case 'missing':
       return 'offline';

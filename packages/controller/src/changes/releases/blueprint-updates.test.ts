@@ -124,7 +124,7 @@ t.test('without keepBlueprints, a whole spec updates all services', async (t) =>
 
 t.test('a database is backed up first, and stays as it is if that fails or the caller leaves', async (t) => {
   const controller = await start(t, fixture(t));
-  const [agent] = await agents(t, controller, ['n1'], false, true);
+  const [agent] = await agents(t, controller, ['n1']);
   const c = scene(controller);
   const repository = 'parameters:\n  backupRepository: {type: object, description: where backups go}';
   const action = 'kind: sql-database\nactions: [{name: backup, description: Back up, command: [/bin/true]}]';

@@ -66,7 +66,6 @@ export class Routes {
     const periods = [{ backend: '', sinceMsAgo: 60_000, untilMsAgo: 0 }];
     const asked = names
       .flatMap((name) => this.#deps.nodes.connection(name) ?? [])
-      .filter((session) => session.can('givesEvidence'))
       .slice(0, mostAsked)
       .map((session) => session.ask.request('answers', { service, periods }).catch(() => undefined));
     return (await Promise.all(asked)).flatMap((result) => result?.windows ?? []);

@@ -203,7 +203,7 @@ export class CertificateDelivery {
     await nodes.repeatOffers();
     const names = nodes.places().map(({ name }) => name);
     const asked = names.filter((node) => this.#needs.answersChallenges(node));
-    const canAnswer = (node: string): boolean => nodes.connection(node)?.can('takesCertificates') === true;
+    const canAnswer = (node: string): boolean => nodes.connection(node) !== null;
     const answers = (node: string): boolean =>
       canAnswer(node) && (nodes.measured(node)?.supply?.challenges ?? '') === digest;
     await this.#until(() => asked.every((node) => answers(node) || !canAnswer(node)), signal);

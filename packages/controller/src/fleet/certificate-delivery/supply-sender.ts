@@ -72,7 +72,6 @@ export class SupplySender {
   send(session: Session): boolean {
     const { needs, keySets } = this.#deps;
     const { node } = session;
-    if (!session.can('takesCertificates')) return true;
     const needed = needs.of(node);
     const stored = this.#stored(needed.certificates);
     const needsCa = stored.length > 0 || needs.verifiesCalls(node);
@@ -82,7 +81,7 @@ export class SupplySender {
     const caPem = trust?.caPem ?? '';
     const crlPem = trust && needs.needsCrl(node) ? trust.crlPem : '';
     const versions = stored.map((one) => [one.version, one.source === 'cluster' && needs.hosts(node, one)]);
-    const sets = session.can('takesSigningKeys') ? needed.keySets : [];
+    const sets = needed.keySets;
     const description = JSON.stringify([
       versions,
       keySets.describe(sets),

@@ -1,6 +1,5 @@
 import {
   agentRequests,
-  type Capability,
   type FoundProgram,
   type LeftoverView,
   type MemberView,
@@ -18,10 +17,12 @@ import {
   type StepDifference__Output,
   type StepFailure__Output,
   type TimeoutArgument,
+  upgradeNeeded,
 } from '@shoal/common';
 import { parseMembers } from './members-result.js';
 import type { PendingRequests } from './pending-requests.js';
 import { failureView } from './report.js';
+import { versionError } from './version-error.js';
 
 /** Time limit for deleting what a service left, ms. */
 const purgeTimeoutMs = 600_000;
@@ -29,33 +30,34 @@ const purgeTimeoutMs = 600_000;
 /** Sends requests to a connected agent. All reject with ShoalError `deadline_exceeded` and `unavailable`. */
 export class AgentClient {
   readonly #node: string;
-  readonly #capabilities: ReadonlySet<Capability>;
+  readonly #agentVersion: () => string;
   readonly #pending: PendingRequests;
 
-  constructor(node: string, capabilities: ReadonlySet<Capability>, pending: PendingRequests) {
+  constructor(node: string, agentVersion: () => string, pending: PendingRequests) {
     this.#node = node;
-    this.#capabilities = capabilities;
+    this.#agentVersion = agentVersion;
     this.#pending = pending;
   }
 
-  /** Sends one of `agentRequests`. Throws ShoalError `failed_precondition` at once if the agent is too old. */
-  request<N extends RequestName>(
+  /** Sends one of `agentRequests`. Rejects with `versionError`, unless its row has `anyRelease`. */
+  async request<N extends RequestName>(
     name: N,
     body: RequestBody<N>,
     ...timeout: TimeoutArgument<N>
   ): Promise<ReceivedResponse<N>> {
-    if (!this.#supports(name)) throw this.#tooOld();
+    if (!agentRequests[name].anyRelease) this.checkVersion();
     return this.#pending.send(name, body, ...timeout);
   }
 
-  /** @throws ShoalError `failed_precondition` if the agent is too old */
-  require(capability: Capability): void {
-    if (!this.#capabilities.has(capability)) throw this.#tooOld();
+  /** @throws ShoalError `failed_precondition` if the agent runs another release */
+  checkVersion(): void {
+    const error = versionError(this.#node, this.#agentVersion());
+    if (error !== undefined) throw error;
   }
 
-  /** Returns whether the node reaches a new host. With an older agent, that is unknown. */
+  /** Returns whether the node reaches a new host. With an agent of another release, that is unknown. */
   async probe(address: string): Promise<ProbeView> {
-    if (!this.#supports('probe')) return notProbed;
+    if (upgradeNeeded(this.#agentVersion())) return notProbed;
     const { tcp, udp } = await this.request('probe', { address });
     return { tcp: probeOutcome(tcp), udp: probeOutcome(udp) };
   }
@@ -92,13 +94,6 @@ export class AgentClient {
    * @throws ShoalError `failed_precondition`
    */
   async findPrograms(): Promise<readonly FoundProgram[]> {
-    if (!this.#supports('findPrograms')) {
-      throw new ShoalError(
-        'adoption-agent-too-old',
-        `The agent on ${this.#node} is too old to adopt programs`,
-        { hint: 'Upgrade it first: shoal upgrade' },
-      );
-    }
     const found = await this.request('findPrograms', {});
     if (found.error === '') return JSON.parse(found.programsJson) as FoundProgram[];
     throw new ShoalError('adoption-impossible', `Can't adopt programs on ${this.#node}: ${found.error}`);
@@ -109,8 +104,6 @@ export class AgentClient {
    * @throws ShoalError `step_failed`
    */
   async serviceReport(service: string, report: string, timeoutMs: number): Promise<readonly ReportValues[]> {
-    if (!this.#supports('serviceReport'))
-      throw new ShoalError('report-failed', 'its agent is too old for reports; upgrade it: shoal upgrade');
     const rows = await this.request('serviceReport', { service, report }, timeoutMs);
     if (rows.error !== '') throw new ShoalError('report-failed', rows.error);
     const parsed = parseRows(rows.rowsJson);
@@ -120,7 +113,6 @@ export class AgentClient {
 
   /** Runs an action of a service, and returns how it ended. */
   action(request: RequestBody<'action'>, timeoutMs: number): Promise<ReceivedResponse<'action'>> {
-    if (request.taskArguments?.length || request.taskOutput) this.require('streamsTasks');
     return this.request('action', request, timeoutMs);
   }
 
@@ -166,17 +158,6 @@ export class AgentClient {
     servers: string[],
   ): Promise<ReceivedResponse<'pool'>> {
     return this.request('pool', { service, hosts, balancers, servers });
-  }
-
-  #supports(name: RequestName): boolean {
-    const { capability } = agentRequests[name];
-    return capability === undefined || this.#capabilities.has(capability);
-  }
-
-  #tooOld(): ShoalError {
-    return new ShoalError('application-agent-too-old', `The agent on ${this.#node} is too old for this`, {
-      hint: 'Upgrade it first: shoal upgrade',
-    });
   }
 }
 

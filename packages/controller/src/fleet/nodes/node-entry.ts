@@ -1,3 +1,4 @@
+import type { OutdatedSide } from '@shoal/common';
 import type { NodeRecord } from '../../records/cluster/node-record.js';
 import type { NodeFacts } from './node-view.js';
 import type { MeasuredState } from './report.js';
@@ -25,6 +26,13 @@ export interface Entry {
   /** When its lease was last renewed, by the same clock; -Infinity: it is due. */
   leaseAt: number;
   dirty: boolean;
+  /** `shoal upgrade` is replacing or judging its agent. */
+  isUpgrading?: boolean;
+}
+
+/** Whose upgrade the node's next manifest waits for; undefined: nobody's. */
+export function awaitedUpgrade({ session, isUpgrading }: Entry): OutdatedSide | undefined {
+  return isUpgrading ? 'agent' : session?.needsUpgrade;
 }
 
 /** A node without reports. `now`: by `NodesDeps.monotonic`. */

@@ -1,4 +1,11 @@
-import type { DriftView, HashView, MemberState, NetworkState__Output, NodeView } from '@shoal/common';
+import {
+  type DriftView,
+  type HashView,
+  type MemberState,
+  type NetworkState__Output,
+  type NodeView,
+  upgradeNeeded,
+} from '@shoal/common';
 import { certificateExpiry, isReadmitted, type NodeRecord } from '../../records/cluster/node-record.js';
 import type { Mutable } from './mutable.js';
 import { isHealthy, isSettled, type MeasuredState } from './report.js';
@@ -78,6 +85,8 @@ export function nodeView(node: KnownNode): NodeView {
     lease: leaseOf(node),
     status: statusOf(node),
   };
+  const needsUpgrade = view.agentVersion && upgradeNeeded(view.agentVersion);
+  if (needsUpgrade) view.needsUpgrade = needsUpgrade;
   if (node.chosenAddress) view.chosenAddress = node.chosenAddress;
   if (record.pendingSite) view.pendingSite = record.pendingSite;
   if (isReadmitted(record, view.certificateExpiresAt)) view.isReadmitted = true;

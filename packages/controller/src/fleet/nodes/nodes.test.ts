@@ -34,7 +34,6 @@ const hello: Hello__Output = {
   facts: { kernel: 'k' },
   site: '',
   gossipAddress: '127.20.0.7:1',
-  manifestDeltas: false,
   checkpoint: null,
   leaseSerial: 0,
 };

@@ -260,6 +260,15 @@ export class Nodes extends NodeDirectory {
     this.#changed(name, ['drain']);
   }
 
+  /** Holds back a node's manifests while its agent is being upgraded, so that a change isn't taken for a fault of the agent. */
+  setUpgrading(name: string, isUpgrading: boolean): void {
+    const entry = this.entries.get(name);
+    if (entry === undefined || Boolean(entry.isUpgrading) === isUpgrading) return;
+    entry.isUpgrading = isUpgrading;
+    this.reconcile(name);
+    this.#changed(name, ['presence']);
+  }
+
   /** Calls `renew` for leases older than `renewAfterMs`. If it returns false, the lease stays due. */
   renewLeases(renewAfterMs: number, renew: (session: Session) => boolean): void {
     const now = this.monotonic();

@@ -1,17 +1,15 @@
 import { ShoalError } from '@shoal/common';
 import type { Manifests, NodePlace } from '../../records/manifests/manifests.js';
 import type { ServiceRevisions } from '../../records/manifests/mixed-manifests.js';
-import type { Vault } from '../../records/vault/vault.js';
-import { agentTooOld } from './agent-too-old.js';
 import type { DrainRequests } from './drain-requests.js';
-import type { Entry } from './node-entry.js';
+import { awaitedUpgrade, type Entry } from './node-entry.js';
 import type { KnownForRollout } from './observe.js';
 import { observeNode, type RolloutQuery } from './observe.js';
 import type { ObservedNode, Presence } from './observed-node.js';
 import { withOwnServices } from './own-services.js';
 import { isOutstanding } from './presence.js';
 import { withPrimariesLast } from './primaries-last.js';
-import { keptOut, revisionBefore } from './service-targets.js';
+import { revisionBefore } from './service-targets.js';
 import type { Target, Targets } from './targets.js';
 import { desiredManifest, manifestWith } from './targets.js';
 
@@ -19,7 +17,6 @@ interface Sources {
   readonly manifests: Pick<Manifests, 'mixed'>;
   readonly targets: Pick<Targets, 'get' | 'exceptionsOf' | 'head'>;
   readonly drains: Pick<DrainRequests, 'get'>;
-  readonly vault: Pick<Vault, 'sealedBytes'>;
   readonly presence: (entry: Entry) => Presence;
 }
 
@@ -30,7 +27,7 @@ export function observeEntries(
   sources: Sources,
 ): Map<string, ObservedNode> {
   const { revision, ranks, instances, touched, owner } = query;
-  const { targets, drains, vault, presence } = sources;
+  const { targets, drains, presence } = sources;
   const observed = new Map<string, ObservedNode>();
   for (const [name, entry] of entries) {
     const { record, measured } = entry;
@@ -38,13 +35,14 @@ export function observeEntries(
     const { next, back, good } = versionsOf(record, exceptions, query, sources);
     const known = {
       presence: presence(entry),
+      needsUpgrade: awaitedUpgrade(entry),
       site: record.site,
       measured,
       lastEvent: entry.session?.lastEvent,
       drainAsked: drains.get(name),
       target: targets.get(name),
       revision,
-      next: agentTooOld(entry.session, next, vault) ?? next,
+      next,
       back,
       rank: ranks.get(name) ?? 0,
       instances: instances?.get(name),
@@ -74,7 +72,6 @@ export function observeEntries(
       ...observeNode(withOwnServices(known, isOwn, isShared)),
       ...(good !== undefined && { good }),
       ...(other && { other }),
-      ...(isShared && measured?.changes === undefined && olderAgent(known, isOwn)),
     });
   }
   return withPrimariesLast(observed);
@@ -102,15 +99,4 @@ function versionsOf(
 
 function hasException(target: Target | undefined, isOwn: (service: string) => boolean): boolean {
   return Object.keys(target?.services ?? {}).some(isOwn);
-}
-
-function olderAgent(
-  { target, measured }: KnownForRollout,
-  isOwn: (service: string) => boolean,
-): Pick<ObservedNode, 'takesTurns' | 'keeps'> {
-  const keeps =
-    target && measured?.failed?.failure.undone === false
-      ? keptOut(target).find((name) => !isOwn(name))
-      : undefined;
-  return { takesTurns: true, ...(keeps && { keeps }) };
 }

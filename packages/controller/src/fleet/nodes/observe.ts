@@ -1,15 +1,8 @@
 import { isDeepStrictEqual } from 'node:util';
-import { coded, extraTimeOf, type ManifestService, ShoalError } from '@shoal/common';
+import { coded, extraTimeOf, type ManifestService, type OutdatedSide, ShoalError } from '@shoal/common';
 import type { CompiledManifest } from '../../records/manifests/compiler.js';
 import type { Mutable } from './mutable.js';
-import type { OtherRollout } from './observed-node.js';
-import {
-  type InstanceChange,
-  isRunning,
-  type LastEvent,
-  type ObservedNode,
-  type Presence,
-} from './observed-node.js';
+import type { InstanceChange, LastEvent, ObservedNode, OtherRollout, Presence } from './observed-node.js';
 import { primaryChange } from './primaries-last.js';
 import { isHealthy, isSettled, type MeasuredState } from './report.js';
 import type { Ownership } from './service-targets.js';
@@ -38,6 +31,7 @@ export interface RolloutQuery {
 /** Everything about a node that matters for a rollout. */
 export interface KnownForRollout {
   readonly presence: Presence;
+  readonly needsUpgrade?: OutdatedSide | undefined;
   readonly site: string;
   readonly measured: MeasuredState | null;
   readonly lastEvent?: LastEvent | undefined;
@@ -128,16 +122,13 @@ export function observeNode(known: KnownForRollout): ObservedNode {
     good: target?.good ?? 0,
     attempt: lastAttempt(target),
   };
+  if (known.needsUpgrade) observed.needsUpgrade = known.needsUpgrade;
   if (refreshes(known)) observed.refreshes = true;
   const extraTimeMs = extraTimeOf([...servicesOf(next), ...servicesOf(back)]) + (measured?.extraTimeMs ?? 0);
   if (extraTimeMs > 0) observed.extraTimeMs = extraTimeMs;
   if (measured?.retry !== undefined) observed.retry = measured.retry;
-  if (measured !== null && !isSettled(measured) && known.lastEvent !== undefined) {
-    // Older agents report nothing while they wait for a service's health.
-    const isSilent = measured.state === 'gating' && !isRunning(known.lastEvent);
-    const waiting = { step: 'health', kind: 'started', text: '' };
-    observed.lastEvent = isSilent ? { ...known.lastEvent, ...waiting } : known.lastEvent;
-  }
+  if (measured !== null && !isSettled(measured) && known.lastEvent !== undefined)
+    observed.lastEvent = known.lastEvent;
   if (drainAsked.length === 0 && measured?.draining?.some((name) => !isStopped(name)))
     observed.drainsItself = true;
   if (known.instances !== undefined) observed.instances = known.instances;

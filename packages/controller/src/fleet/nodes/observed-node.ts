@@ -1,4 +1,4 @@
-import type { FailureView, RetryView, StepEventView } from '@shoal/common';
+import type { FailureView, OutdatedSide, RetryView, StepEventView } from '@shoal/common';
 
 /**
  * Whether a node can be reached.
@@ -84,12 +84,15 @@ export interface ObservedNode {
   readonly onlyLoses?: true;
   /** Absent: no other rollout is busy with it. */
   readonly other?: OtherRollout;
-  /** Its agent is older than version 0.4, and applies one change at a time. Only set if that matters. */
-  readonly takesTurns?: true;
-  /** Such an agent keeps a refused version of this other service, and can't change anything beside it. */
-  readonly keeps?: string;
+  /** It gets no manifest until this side is upgraded. Absent: it needs no upgrade, or is offline. */
+  readonly needsUpgrade?: OutdatedSide;
   /** Last revision that it was known to run; 0: none. */
   readonly good: number;
   /** Number of the last attempt; 0: none. */
   readonly attempt: number;
+}
+
+/** Whether a rollout leaves the node for later, because it can't get a manifest now. */
+export function isSkipped({ presence, needsUpgrade }: ObservedNode): boolean {
+  return presence === 'offline' || needsUpgrade !== undefined;
 }

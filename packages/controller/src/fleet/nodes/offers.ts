@@ -17,13 +17,12 @@ import {
   OfferedDocuments,
 } from '../../records/manifests/offered-document.js';
 import type { StoredValue, Vault } from '../../records/vault/vault.js';
-import { agentTooOld } from './agent-too-old.js';
 import { gateOf, offeredGate } from './gate.js';
-import type { Entry } from './node-entry.js';
+import { awaitedUpgrade, type Entry } from './node-entry.js';
 import { isOutstanding } from './presence.js';
 import { decideOffer, decideParts } from './report.js';
 import type { TargetPart } from './service-targets.js';
-import { keptOut, lastAttempt, partsOf } from './service-targets.js';
+import { lastAttempt, partsOf } from './service-targets.js';
 import type { Session } from './session.js';
 import type { Target, Targets } from './targets.js';
 import { desiredManifest } from './targets.js';
@@ -45,8 +44,6 @@ const mostSecretBytes = 15 * 1024 * 1024;
 export class Offers {
   readonly #deps: OffersDeps;
   readonly #documents: OfferedDocuments;
-  /** Connections whose agents are too old for their manifest, which is logged once. */
-  readonly #tooOld = new WeakSet<Session>();
   /** The last manifest offered on each connection. One with services from several revisions can't be compiled again. */
   readonly #offered = new WeakMap<Session, DeltaBase>();
   #supply: (session: Session) => boolean = () => true;
@@ -85,15 +82,14 @@ export class Offers {
   /** Offers the node its target manifest if it needs it. `next`: nodes whose turn follows. Default: none. */
   reconcile(entry: Entry, next: NextEntries = () => []): void {
     const { session, measured, record } = entry;
-    if (session === null || measured === null || !this.#supply(session)) return;
+    if (session === null || measured === null || !this.#supply(session) || awaitedUpgrade(entry)) return;
     const desired = this.desired(entry);
-    if (desired === undefined || ShoalError.is(desired) || this.#isTooOld(session, desired)) return;
+    if (desired === undefined || ShoalError.is(desired)) return;
     const { hash, manifest } = desired;
     const { revision } = manifest;
     const target = this.#deps.targets.get(record.name);
     const attempt = lastAttempt(target);
-    const usesParts =
-      session.can('appliesParts') && this.#deps.targets.exceptionsOf(record.name) !== undefined;
+    const usesParts = this.#deps.targets.exceptionsOf(record.name) !== undefined;
     const decision = (usesParts ? decideParts : decideOffer)(
       { hash, revision, attempt },
       measured,
@@ -115,11 +111,9 @@ export class Offers {
     if (isSent) this.#deps.logger.info({ node: record.name, ...what }, 'manifest offered');
   }
 
-  /** @throws ShoalError if the node can't get this manifest: its agent is too old, or its secrets are too large */
-  check(session: Session | null, next: CompiledManifest): void {
+  /** @throws ShoalError if the manifest's secrets are too large for an offer */
+  check(next: CompiledManifest): void {
     const { vault } = this.#deps;
-    const tooOld = agentTooOld(session, next, vault);
-    if (tooOld !== undefined) throw tooOld;
     const { node, services } = next.manifest;
     const used = services.flatMap(neededSecrets);
     const sizes = new Map(used.map(({ name, version }) => [name, vault.sealedBytes(name, version)]));
@@ -128,14 +122,6 @@ export class Offers {
     throw new ShoalError('secrets-too-many', text, {
       hint: 'Move services with large secrets to other nodes.',
     });
-  }
-
-  #isTooOld(session: Session, desired: CompiledManifest): boolean {
-    const err = agentTooOld(session, desired, this.#deps.vault);
-    if (err === undefined) return false;
-    if (!this.#tooOld.has(session)) this.#deps.logger.error({ err }, 'manifest not offered');
-    this.#tooOld.add(session);
-    return true;
   }
 
   #gates(manifest: Manifest, target: Target, usesParts: boolean): Pick<Offer, 'gate' | 'parts'> {
@@ -150,9 +136,7 @@ export class Offers {
         })),
       };
     const last = parts.at(-1);
-    // An older agent applies the whole manifest, which must not bring back the version before a migration.
-    const keepOut = keptOut(target);
-    return { gate: { ...(last && this.#gateAt(manifest, last)), ...(keepOut.length > 0 && { keepOut }) } };
+    return { gate: last ? this.#gateAt(manifest, last) : {} };
   }
 
   #gateAt(manifest: Manifest, part: TargetPart): GatePolicy {
@@ -164,12 +148,6 @@ export class Offers {
     return part.onlyChanged ? { ...gate, onlyChanged: true } : gate;
   }
 
-  /** The rollout that a step belongs to. An older agent names the highest revision in its manifest. */
-  revisionOfStep(session: Session | null, reported: number): number {
-    const target = session?.can('appliesParts') === false ? this.#deps.targets.get(session.node) : undefined;
-    return (target?.services && partsOf(target).at(-1)?.revision) ?? reported;
-  }
-
   /** The signed manifest, as a delta if that is smaller. */
   #documentFor(
     { record, measured }: Entry,
@@ -178,30 +156,28 @@ export class Offers {
     next: NextEntries,
   ): OfferedDocument['form'] {
     const { manifests } = this.#deps;
-    const runs = session.can('manifestDeltas') && measured !== null ? measured : undefined;
     const last = this.#offered.get(session);
     // An offer that the agent hasn't confirmed may have been replaced before it was sent.
     const confirmed =
-      runs && [runs.runningHash, runs.convergingHash].includes(last?.hash ?? '') ? last : undefined;
-    const base = (runs && manifests.held(record, runs.runningRevision, runs.runningHash)) ?? confirmed;
+      measured && [measured.runningHash, measured.convergingHash].includes(last?.hash ?? '')
+        ? last
+        : undefined;
+    const base =
+      (measured && manifests.held(record, measured.runningRevision, measured.runningHash)) ?? confirmed;
     this.#offered.set(session, { hash: desired.hash, content: desired.content });
-    const sharing = session.can('sharedHeads') ? () => this.#sharing(next()) : undefined;
-    const { form, bytes } = this.#documents.choose(
-      desired,
-      base,
-      session.can('compressedManifests'),
-      sharing,
-    );
+    const { form, bytes } = session.wantsWhole
+      ? this.#documents.whole(desired)
+      : this.#documents.choose(desired, base, () => this.#sharing(next()));
     const count = this.counts[form.delta ? 'delta' : 'full'];
     count.offers += 1;
     count.bytes += bytes;
     return form;
   }
 
-  /** The target manifests of those nodes that accept a shared head. */
+  /** The target manifests of the connected nodes, which may share a head. */
   #sharing(entries: readonly Entry[]): CompiledManifest[] {
     return entries.flatMap((entry) => {
-      const desired = entry.session?.can('sharedHeads') ? this.desired(entry) : undefined;
+      const desired = entry.session && !awaitedUpgrade(entry) ? this.desired(entry) : undefined;
       return desired === undefined || ShoalError.is(desired) ? [] : [desired];
     });
   }

@@ -7,6 +7,7 @@ import type {
   RepairResult__Output,
   ShoalError,
 } from '@shoal/common';
+import { version } from '@shoal/common';
 import t from 'tap';
 import { Admission } from '../../serve/link/admission.js';
 import { parseMembers } from './members-result.js';
@@ -35,12 +36,11 @@ class FakeSink implements MessageSink {
 }
 
 const hello: Hello__Output = {
-  agentVersion: '1',
+  agentVersion: version,
   instanceId: 'i',
   facts: {},
   site: '',
   gossipAddress: '',
-  manifestDeltas: true,
   checkpoint: null,
   leaseSerial: 0,
 };
@@ -265,12 +265,10 @@ t.test('limits connections per second and spreads the others', async (t) => {
   );
 });
 
-t.test('manifests are compressed only for agents that accept that, and not after a problem', async (t) => {
-  const older = setup().session;
-  older.receive(message(1, { hello, report }));
+t.test('only whole manifests are sent after a problem', async (t) => {
   const { session } = setup();
-  session.receive(message(1, { hello: { ...hello, compressedManifests: true }, report }));
-  t.same([older.can('compressedManifests'), session.can('compressedManifests')], [false, true]);
+  session.receive(message(1, { hello, report }));
+  t.equal(session.wantsWhole, false);
   session.receive(message(2, { fullOffer: { hash: 'h', revision: 1, reason: 'damaged' } }));
-  t.equal(session.can('compressedManifests'), false);
+  t.equal(session.wantsWhole, true);
 });

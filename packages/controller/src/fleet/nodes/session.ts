@@ -1,13 +1,15 @@
 import { type KeyObject, X509Certificate } from 'node:crypto';
 import {
   type AgentMessage__Output,
-  type Capability,
   type FullOfferRequest__Output,
   type Hello__Output,
   type NodeReport__Output,
   type Offer,
+  type OutdatedSide,
   ShoalError,
   type StepEvent__Output,
+  upgradeNeeded,
+  version,
 } from '@shoal/common';
 import { AgentClient } from './agent-client.js';
 import { type MessageSink, Outbox } from './outbox.js';
@@ -34,7 +36,8 @@ export class Session {
   readonly #listener: SessionListener;
   readonly #end: (reason: ShoalError | undefined) => void;
   readonly #pending: PendingRequests;
-  readonly #capabilities = new Set<Capability>();
+  #agentVersion = version;
+  #wantsWhole = false;
   #received = 0;
   #begun = false;
   #awaitsFull = false;
@@ -58,7 +61,7 @@ export class Session {
     this.#certificate = certificate;
     this.outbox = new Outbox(sink);
     this.#pending = new PendingRequests(node, this.outbox);
-    this.ask = new AgentClient(node, this.#capabilities, this.#pending);
+    this.ask = new AgentClient(node, () => this.#agentVersion, this.#pending);
     this.#listener = listener;
     this.#end = end;
   }
@@ -74,9 +77,14 @@ export class Session {
     return this.#begun;
   }
 
-  /** Whether the agent has a capability. None before its hello. */
-  can(capability: Capability): boolean {
-    return this.#capabilities.has(capability);
+  /** See `upgradeNeeded`. */
+  get needsUpgrade(): OutdatedSide | undefined {
+    return upgradeNeeded(this.#agentVersion);
+  }
+
+  /** Whether a delta or a compressed manifest has failed on this connection. */
+  get wantsWhole(): boolean {
+    return this.#wantsWhole;
   }
 
   /** The last event of a step on this connection. */
@@ -109,15 +117,13 @@ export class Session {
       );
     }
     this.#begun = true;
-    for (const [name, value] of Object.entries(hello))
-      if (value === true) this.#capabilities.add(name as Capability);
-    if (!hello.manifestDeltas) this.#capabilities.delete('compressedManifests');
+    this.#agentVersion = hello.agentVersion;
   }
 
   /** Sends only plain, complete manifests on this connection from now on, because it isn't known what failed. */
   #offerWhole(request: FullOfferRequest__Output): void {
-    if (!this.#capabilities.delete('manifestDeltas')) return;
-    this.#capabilities.delete('compressedManifests');
+    if (this.#wantsWhole) return;
+    this.#wantsWhole = true;
     this.#offered = '';
     this.#listener.fullOfferAsked(request);
   }

@@ -76,10 +76,10 @@ t.test('the next node fetches while the one before it is judged, and gets no off
   t.strictSame(asked(), ['b', 'c']);
 });
 
-t.test('as many nodes fetch as change at once, but no agent that is too old', async (t) => {
+t.test('as many nodes fetch as change at once, but no outdated agent', async (t) => {
   const { a, b, d, change, asked, gate, settle } = await cluster(t, '{strategy: batches, batch: 2}');
   d.disconnect();
-  d.fetchesAhead = false;
+  d.version = '0.0.1';
   await d.connect();
   await change({ web: 'one', app: 'two' });
   await gate(a);

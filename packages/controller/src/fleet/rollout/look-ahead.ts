@@ -59,7 +59,7 @@ async function ask(
   const session = nodes.connection(node);
   const place = nodes.place(node);
   const spec = manifests.spec(revision);
-  if (!session?.can('fetchesAhead') || place === undefined || spec === undefined) return;
+  if (session === null || session.needsUpgrade || place === undefined || spec === undefined) return;
   const [before, next] = isPartial
     ? [desiredManifest(place, deps), manifestWith(place, services, () => revision, deps)]
     : [manifests.at(place, previous), manifests.at(place, revision)];
@@ -70,7 +70,7 @@ async function ask(
   const kept = before === undefined || ShoalError.is(before) ? [] : before.manifest.services;
   if (manifest.services.filter(fetches).every((one) => kept.some((old) => isDeepStrictEqual(one, old))))
     return;
-  nodes.offers.check(session, next);
+  nodes.offers.check(next);
   const request = { manifest: manifests.sign(next), secrets: nodes.offers.sealed(session, manifest) };
   await certificateDelivery.dryRun(session, { manifest, spec }, (supply) =>
     session.ask.check({ ...request, supply, fetchAhead: true }),

@@ -1,5 +1,5 @@
-import { isRolloutEnded } from '@shoal/common';
-import type { ObservedNode } from '../nodes/observed-node.js';
+import { coded, isRolloutEnded } from '@shoal/common';
+import { isSkipped, type ObservedNode } from '../nodes/observed-node.js';
 import type { TargetChange } from '../nodes/targets.js';
 import { refusalAfterTask, withTaskRules } from './after-task.js';
 import { isTouched, updateNodes } from './batches.js';
@@ -159,11 +159,20 @@ function judgeNodes(state: RolloutState, observation: Observation, targets: Targ
   let changed = false;
   const nodes = state.nodes.map((node) => {
     const seen = observation.nodes.get(node.node);
-    const next = seen === undefined ? node : judge(node, seen, state, observation, targets);
+    const next =
+      seen === undefined ? node : withUpgradeNeed(judge(node, seen, state, observation, targets), seen);
     changed ||= next !== node;
     return next;
   });
   return changed ? { ...state, nodes } : state;
+}
+
+/** Returns the same node if nothing changed. */
+function withUpgradeNeed(node: RolloutNode, seen: ObservedNode): RolloutNode {
+  const needsUpgrade = isWaiting(node) || node.status === 'undoing' ? seen.needsUpgrade : undefined;
+  if (needsUpgrade === node.needsUpgrade) return node;
+  const { needsUpgrade: _, ...rest } = node;
+  return needsUpgrade ? { ...rest, needsUpgrade } : rest;
 }
 
 function judge(
@@ -204,8 +213,10 @@ function judge(
     return { ...node, status: 'failed', attempt: back.attempt, deadlineAt, endedAt: at, failure };
   }
   if (hasEnded) return node;
-  if (node.status === 'pending' && seen.presence === 'offline') return { ...node, status: 'offline' };
-  if (node.status === 'offline' && seen.presence !== 'offline') return { ...node, status: 'pending' };
+  // A rollout that waits for a person keeps its nodes through their upgrade. It would end if it skipped them all.
+  const skips = state.status === 'running' ? isSkipped(seen) : seen.presence === 'offline';
+  if (node.status === 'pending' && skips) return { ...node, status: 'offline' };
+  if (node.status === 'offline' && !isSkipped(seen)) return { ...node, status: 'pending' };
   return node;
 }
 
@@ -226,6 +237,11 @@ function failureOf(
   at: number,
 ): RolloutNode['failure'] {
   const failure = failureAt(node, seen, seen.hash, revision);
-  if (failure !== null || node.deadlineAt === null || at < node.deadlineAt) return failure;
+  if (failure !== null) return failure;
+  if (node.status === 'offered' && seen.needsUpgrade && seen.settled) {
+    const text = coded('upgrade-needed', { side: seen.needsUpgrade });
+    return { service: '', step: 'offer', ...text, output: '', undone: true };
+  }
+  if (node.deadlineAt === null || at < node.deadlineAt) return null;
   return deadlineFailure(seen, policy.nodeDeadlineMs, node);
 }

@@ -8,18 +8,23 @@ import {
   type NoticeCode,
   type RolloutRequestView,
   seeAction,
+  upgradeAction,
 } from '@shoal/common';
 import { canAccept } from './after-task.js';
 import { nodeNames } from './node-names.js';
 import { requestWords, restoreCommand } from './requests.js';
-import type { RolloutNode, RolloutState } from './state.js';
+import { nodesAwaitingUpgrade, type RolloutNode, type RolloutState } from './state.js';
 
 type Words = Pick<Notice, 'text' | 'actions'>;
 
 /** A notice about the rollout's status, which determines its code and severity. */
 function noticeOf(state: RolloutState, words: Words, at = state.endedAt): Notice {
   const { status, revision } = state;
-  const needsSomebody = status === 'paused' || status === 'awaiting-promotion' || isRejected(state);
+  const needsSomebody =
+    status === 'paused' ||
+    status === 'awaiting-promotion' ||
+    isRejected(state) ||
+    (status !== 'failed' && nodesAwaitingUpgrade(state).length > 0);
   return {
     code: `rollout-${status}` satisfies NoticeCode,
     severity: needsSomebody ? 'warning' : status === 'failed' ? 'critical' : 'info',
@@ -39,7 +44,7 @@ export function isRejected(state: RolloutState): boolean {
  * `newest`: revision of the newest rollout.
  */
 export function rolloutNotice(state: RolloutState, newest: number): Notice | null {
-  const found = wordsOf(state, newest);
+  const found = withUpgradeWords(wordsOf(state, newest), state);
   return found.text === '' && found.actions.length === 0 ? null : noticeOf(state, found);
 }
 
@@ -128,6 +133,22 @@ function words(actions: readonly NoticeAction[], ...parts: readonly (string | un
   return { text: sentences(...parts), actions };
 }
 
+/** Adds the nodes that can't be changed before an upgrade. */
+function withUpgradeWords(found: Words, state: RolloutState): Words {
+  const waiting = nodesAwaitingUpgrade(state);
+  if (waiting.length === 0) return found;
+  const texts = (['agent', 'controller'] as const).map((side) =>
+    about(
+      waiting.filter(({ needsUpgrade }) => needsUpgrade === side),
+      (one) => {
+        const who = side === 'controller' ? 'the controller is' : one ? 'its agent is' : 'their agents are';
+        return `${one ? 'keeps its' : 'keep their'} current configuration until ${who} upgraded`;
+      },
+    ),
+  );
+  return words([...found.actions, upgradeAction], found.text, ...texts);
+}
+
 /** Which node and step failed. The node's failure has the details. */
 function failureWords(state: RolloutState): string {
   // Nodes that come earlier in the list may have failed later, in their rollback.
@@ -210,7 +231,10 @@ function succeededWords(state: RolloutState, newest: number): Words {
   const failed = of('failed');
   return words(
     failed.length > 0 && newest <= state.revision ? [action(state, 'retry')] : [],
-    about(of('offline'), (one) => `${one ? 'is' : 'are'} offline and will receive it on reconnecting`),
+    about(
+      of('offline').filter(({ needsUpgrade }) => !needsUpgrade),
+      (one) => `${one ? 'is' : 'are'} offline and will receive it on reconnecting`,
+    ),
     about(of('offered'), (one) => `${one ? 'is' : 'are'} being retried`),
     about(failed, () => 'failed after reconnecting'),
   );

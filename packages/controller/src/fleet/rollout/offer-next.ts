@@ -1,6 +1,6 @@
 import type { ObservedNode } from '../nodes/observed-node.js';
 import type { TargetChange } from '../nodes/targets.js';
-import { nodeNames } from './node-names.js';
+import { nodeNames, skippedWord } from './node-names.js';
 import { PeerLocks } from './peer-locks.js';
 import { replacementAmong } from './replacements.js';
 import { waitsForSharedState } from './shared-state.js';
@@ -80,7 +80,7 @@ function promote(
   const away = canary.filter(({ status }) => status === 'offline');
   if (away.length > 0 && away.length === canary.length) {
     // No node has shown yet that the revision works.
-    return { state: waiting(running(state), canaryWaits(away, 'offline')), isHeld: true };
+    return { state: waiting(running(state), canaryWaits(away, skippedWord(away))), isHeld: true };
   }
   const unhealthy = canary.filter(({ node, status }) => {
     const seen = nodes.get(node);
@@ -148,7 +148,7 @@ function choose(
   const reachable = inBatch.flatMap((node): Candidate[] => {
     const seen = nodes.get(node.node);
     return seen?.presence === 'connected' &&
-      !waitsForAgent(node.node, seen) &&
+      !seen.needsUpgrade &&
       replacementOf(node.node) === undefined &&
       !waitsForPeers(node.node)
       ? [{ node, seen }]
@@ -174,19 +174,7 @@ function choose(
     chosen.push(candidate);
   }
   const isHeld = candidates.length > 0 && chosen.length === 0 && down.size > 0;
-  const waits = isHeld ? heldBy(down, nodes, state.bound) : '';
-  return {
-    chosen,
-    waits: waits || (inBatch.map(({ node }) => waitsForAgent(node, nodes.get(node))).find(Boolean) ?? ''),
-  };
-}
-
-/** Why a node with an older agent can't start now; undefined if it can. */
-function waitsForAgent(node: string, seen: ObservedNode | undefined): string | undefined {
-  if (!seen?.takesTurns || seen.presence !== 'connected') return undefined;
-  if (seen.keeps)
-    return `${node} keeps a refused version of ${seen.keeps}, and its agent is too old to change other services beside it. Fix or accept that version, or abort this rollout and upgrade the agent`;
-  return seen.other && `Waiting for another rollout on ${node}, whose agent is too old to apply two at once`;
+  return { chosen, waits: isHeld ? heldBy(down, nodes, state.bound) : '' };
 }
 
 function offer(state: RolloutState, chosen: readonly Candidate[], { at }: Observation): Advance {
@@ -223,7 +211,7 @@ function finish(state: RolloutState, { at, nodes: observed }: Observation): Adva
   const untried = skipped.filter(({ node }) => getsSomethingNew(observed.get(node)));
   if (!proven && untried.length > 0) {
     return {
-      state: waiting(state, `All nodes to change are offline: ${nodeNames(untried)}`),
+      state: waiting(state, `All nodes to change are ${skippedWord(untried)}: ${nodeNames(untried)}`),
       targets: [],
     };
   }

@@ -2,7 +2,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { isRolloutEnded, listed } from '@shoal/common';
 import type { OtherRollout } from '../nodes/observed-node.js';
 import type { RolloutState } from './state.js';
-import { hasFailed, isAwaitingTurn, isInProgress, isWaiting } from './state.js';
+import { isAwaitingTurn, isInProgress, isWaiting } from './state.js';
 
 /** How many changes can wait for their turn. */
 export const longestQueue: number = 100;
@@ -47,12 +47,8 @@ function isWorking(state: RolloutState): boolean {
 
 /** The rollouts that use up `apply.parallelRollouts`. Empty: `next` needn't wait for that. */
 function usingUp(limit: number, next: RolloutState, others: readonly RolloutState[]): RolloutState[] {
-  // On nodes with older agents, the others wait until a refused version is fixed.
-  const isFix = others.some(
-    (one) => hasFailed(one) && one.migrated?.length && sharedServices(next, one).length > 0,
-  );
   const working = others.filter(isWorking);
-  return next.policy.isUrgent || isFix || working.length < limit ? [] : working;
+  return next.policy.isUrgent || working.length < limit ? [] : working;
 }
 
 function queuedBehind(found: readonly RolloutState[], why: string): string {

@@ -1,5 +1,6 @@
 import { type NodePlace, runsOn, type Spec } from '@shoal/common';
 import type { InstanceChange } from '../nodes/observed-node.js';
+import { skippedWord } from './node-names.js';
 import type { Observation, RolloutNode, RolloutState } from './state.js';
 
 /** By node: the services with a count that start or stop there. */
@@ -38,7 +39,7 @@ export function replacementAmong(
   return (node) => nodes.get(node)?.instances?.stops.flatMap((service) => byService.get(service) ?? [])[0];
 }
 
-/** Why the rollout must fail: skipping an offline node would stop an instance without its replacement. */
+/** Why the rollout must fail: skipping a node would stop an instance without its replacement. */
 export function lostReplacement(state: RolloutState, { nodes }: Observation): string | undefined {
   const offline = state.nodes.filter(({ status }) => status === 'offline');
   if (offline.length === 0 || state.status === 'paused') return undefined;
@@ -46,7 +47,7 @@ export function lostReplacement(state: RolloutState, { nodes }: Observation): st
   for (const { node, status } of state.nodes) {
     const replacement = status === 'pending' ? replacementOf(node) : undefined;
     if (replacement !== undefined)
-      return `${replacement} is offline, and should replace an instance on ${node}`;
+      return `${replacement} is ${skippedWord(offline.filter((one) => one.node === replacement))}, and should replace an instance on ${node}`;
   }
   return undefined;
 }

@@ -3,6 +3,7 @@ import {
   coded,
   type EvidenceView,
   type FailureView,
+  type OutdatedSide,
   type RetryView,
   type RolloutNodeStatus,
   type RolloutRequestView,
@@ -36,6 +37,8 @@ export interface RolloutNode {
    * What it is retrying, and until when that doesn't count against it (ms since the epoch); absent: nothing.
    */
   readonly retry?: RetryView & { readonly until: number };
+  /** See `RolloutNodeView.needsUpgrade`. */
+  readonly needsUpgrade?: OutdatedSide;
   /** The deadline that `withExtraTime` last set. */
   readonly extendedTo?: number;
   /** See `RolloutNodeView.evidence`. */
@@ -208,9 +211,19 @@ export function isWaiting({ status }: RolloutNode): boolean {
   return status === 'pending' || status === 'offline';
 }
 
+/** The nodes that the rollout can't change or restore before an upgrade. */
+export function nodesAwaitingUpgrade({ nodes }: Pick<RolloutState, 'nodes'>): RolloutNode[] {
+  return nodes.filter((node) => node.needsUpgrade && (isWaiting(node) || node.status === 'undoing'));
+}
+
 /** The nodes after the rollout ends: those still waiting are left untouched. */
 export function withoutTurn(nodes: readonly RolloutNode[]): RolloutNode[] {
-  return nodes.map((node) => (isWaiting(node) ? { ...node, status: 'untouched' as const } : node));
+  return nodes.map((node) => (isWaiting(node) ? untouched(node) : node));
+}
+
+/** A node whose turn will never come. */
+export function untouched({ needsUpgrade: _, ...node }: RolloutNode): RolloutNode {
+  return { ...node, status: 'untouched' };
 }
 
 /** Whether the node's last attempt failed and couldn't be undone completely. */

@@ -1,11 +1,19 @@
 import type { FailureView } from '@shoal/common';
-import type { ObservedNode } from '../nodes/observed-node.js';
+import { isSkipped, type ObservedNode } from '../nodes/observed-node.js';
 import type { TargetChange } from '../nodes/targets.js';
 import { withExtraTime } from './extra-time.js';
 import { PeerLocks } from './peer-locks.js';
 import { keepRetrying } from './retrying.js';
 import type { Advance, Observation, RolloutNode, RolloutState } from './state.js';
-import { deadlineFailure, failureAt, isHalfUndone, isWaiting, runs, withoutTurn } from './state.js';
+import {
+  deadlineFailure,
+  failureAt,
+  isHalfUndone,
+  isWaiting,
+  runs,
+  untouched,
+  withoutTurn,
+} from './state.js';
 
 /** The target that returns a node to its previous revision. */
 export function previousTarget(node: RolloutNode, observed: ObservedNode | undefined): TargetChange {
@@ -44,7 +52,7 @@ export function beginUndo(
   const isCarried = (node: RolloutNode): boolean => isWaiting(node) && state.carried[node.node] !== undefined;
   const nodes = state.nodes.map((node): RolloutNode => {
     const seen = observed.get(node.node);
-    if (isWaiting(node) && !isCarried(node)) return { ...node, status: 'untouched' };
+    if (isWaiting(node) && !isCarried(node)) return untouched(node);
     if (node.status === 'failed') return restore(node, { deadlineAt });
     if (node.previous === 0 || seen === undefined) return node;
     if (node.status === 'offered') return restore(node, { status: 'undoing', deadlineAt, endedAt: null });
@@ -106,8 +114,8 @@ function judgeUndo(
   const failure = broken ?? failureAt(node, seen, seen.back, node.previous);
   if (failure !== null) return { ...node, status: 'failed', endedAt: at, failure };
   const left = (node.deadlineAt ?? 0) - at;
-  if (seen.presence === 'offline') {
-    // The time while it is offline doesn't count.
+  if (isSkipped(seen)) {
+    // The time while it is skipped doesn't count.
     const { nodeDeadlineMs } = policy;
     return left > nodeDeadlineMs / 2 ? node : { ...node, deadlineAt: at + nodeDeadlineMs };
   }
@@ -138,14 +146,14 @@ export function judgeUndoing(state: RolloutState, { at, nodes: observed }: Obser
 
 /**
  * The state of a failed node. `isOver`: there is nothing more to wait for. `isBack`: it runs its previous
- * revision, or is offline and will get it when it reconnects.
+ * revision, or is skipped and will get it later.
  */
 function settlement(
   node: RolloutNode,
   seen: ObservedNode | undefined,
   at: number,
 ): { readonly isOver: boolean; readonly isBack: boolean } {
-  if (seen === undefined || seen.presence === 'offline') return { isOver: true, isBack: true };
+  if (seen === undefined || isSkipped(seen)) return { isOver: true, isBack: true };
   if (node.previous === 0) {
     const isBack = seen.settled && seen.running !== seen.hash && !isHalfUndone(seen);
     return { isOver: isBack || seen.settled || at >= (node.deadlineAt ?? 0), isBack };
@@ -156,10 +164,6 @@ function settlement(
   return { isOver, isBack };
 }
 
-function isOccupied(seen: ObservedNode | undefined): boolean {
-  return seen?.takesTurns === true && seen.other === 'changing';
-}
-
 /**
  * One step of undoing: starts as many nodes as allowed, and ends when every node is done or no longer waited
  * for.
@@ -168,7 +172,10 @@ export function advanceUndo(state: RolloutState, observation: Observation): Adva
   const { at, nodes: observed } = observation;
   const targets: TargetChange[] = [];
   const seenOf = (node: RolloutNode): ObservedNode | undefined => observed.get(node.node);
-  const isReachable = (node: RolloutNode): boolean => seenOf(node)?.presence !== 'offline';
+  const isReachable = (node: RolloutNode): boolean => {
+    const seen = seenOf(node);
+    return seen === undefined || !isSkipped(seen);
+  };
   const settlements = state.nodes
     .filter(({ status }) => status === 'failed')
     .map((node) => ({ node, ...settlement(node, seenOf(node), at) }));
@@ -181,7 +188,7 @@ export function advanceUndo(state: RolloutState, observation: Observation): Adva
   const nodes = state.nodes.map((node) => {
     if (node.status !== 'undoing' || isReturning(node)) return node;
     if (isReachable(node)) {
-      if (inProgress >= state.bound || isOccupied(seenOf(node)) || !locks.take(node.node)) return node;
+      if (inProgress >= state.bound || !locks.take(node.node)) return node;
       inProgress += 1;
     }
     const target = previousTarget(node, seenOf(node));

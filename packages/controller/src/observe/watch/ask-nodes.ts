@@ -97,7 +97,7 @@ export class NodeQuestions {
   /** Whether a node's agent answers now. A host without power stays connected for a while. */
   async answers(node: string): Promise<boolean> {
     const session = this.#deps.nodes.connection(node);
-    if (session === null || !session.can('givesEvidence')) return session !== null;
+    if (session === null) return false;
     return (await session.ask.request('answers', {}).catch(() => undefined)) !== undefined;
   }
 
@@ -105,7 +105,7 @@ export class NodeQuestions {
   chosen(topology: Topology, service: string): string[] {
     const { nodes } = this.#deps;
     const all = topology.nodesOf(service, nodes.places()).map(({ name }) => name);
-    const able = all.filter((name) => nodes.connection(name)?.can('givesEvidence'));
+    const able = all.filter((name) => nodes.connection(name) !== null);
     return (able.length > 0 ? able : all).slice(0, mostBalancers);
   }
 
@@ -126,8 +126,6 @@ export class NodeQuestions {
     const session = this.#deps.nodes.connection(node);
     const nothing = (gap: string): Reading => ({ windows: new Map(), paths: [], seenBy: '', gap });
     if (session === null) return nothing(`${node}, which runs ${service}, isn't connected`);
-    if (!session.can('givesEvidence'))
-      return nothing(`the agent on ${node} is too old to report on ${service}`);
     const now = this.#deps.now();
     const ago = (at: number): number => Math.min(Math.max(0, Math.round(now - at)), 3_600_000);
     const asked = periods.map((one) => ({ ...one, sinceMsAgo: ago(one.since), untilMsAgo: ago(one.until) }));

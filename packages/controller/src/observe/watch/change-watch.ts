@@ -294,7 +294,7 @@ export class ChangeWatch {
       .filter(({ node, batch }) => batch > 0 && nodes.place(node))
       .map((one) => {
         const { node, status } = one;
-        const isKnown = status === 'succeeded' && nodes.connection(node)?.can('givesEvidence');
+        const isKnown = status === 'succeeded' && nodes.connection(node) !== null;
         const [before, after] = [state.from, state.revision].map((revision) =>
           this.#servicesAt(node, revision)?.filter(({ name }) => this.#deps.changed.has(name)),
         );
@@ -330,7 +330,7 @@ export class ChangeWatch {
     const { node, batch, status, startedAt, previous } = rolloutNode;
     const { nodes, goodUntil, changed, topology } = this.#deps;
     const reported = this.#reported(node);
-    const isReporting = reported.length > 0 || nodes.connection(node)?.can('givesEvidence');
+    const isReporting = reported.length > 0 || nodes.connection(node) !== null;
     const services = isReporting
       ? (rolloutNode.evidence ?? reported).map(({ service }) => service)
       : (this.#servicesAt(node, state.revision) ?? []).flatMap(({ name }) =>

@@ -11,7 +11,7 @@ import { type Finding, starvedMs } from './finding.js';
 /** What is known of a changed service on one node. */
 export interface InstanceFacts {
   readonly service: string;
-  /** Undefined: its agent is too old to report it. */
+  /** Undefined: its agent has reported none. */
   readonly own: ServiceEvidence__Output | undefined;
   readonly rules: GateRules;
   readonly finding: Finding;
@@ -45,7 +45,7 @@ export function evidenceOf(known: InstanceFacts): EvidenceView | undefined {
   const ownFound =
     pooled.found !== undefined && own?.traffic === 'enough' ? own.found.slice(0, -1) : own?.found;
   const found = [...(ownFound ?? []), ...(pooled.found === undefined ? [] : [pooled.found])];
-  const gaps = [...(own?.gaps ?? ['its agent is too old to report evidence']), pooled.gap ?? ''];
+  const gaps = [...(own?.gaps ?? ['its agent reported no evidence']), pooled.gap ?? ''];
   const aboutAnswers = [...(own?.warnings ?? []), pooled.warning].find(Boolean);
   const warning = [
     aboutAnswers,

@@ -64,7 +64,6 @@ export async function askPools(
       const unknown = (reason: string) => [{ balancer, node, reason, members: [], isChanging: false }];
       const session = nodes.connection(node);
       if (session === null) return unknown('is offline');
-      if (!session.can('reportsPools')) return unknown('has an agent that is too old to report its backends');
       if (index >= mostAsked) return unknown(`wasn't asked, because there are over ${mostAsked}`);
       const pool = await session.ask.pool(service, hosts, names, servers).catch(() => undefined);
       const measured = nodes.measured(node);
@@ -187,12 +186,15 @@ export async function balancerUsage(
   return (await Promise.all(usages)).flat();
 }
 
-/** What a node's drained services are still working on. Agents before 0.4.0 report nothing. */
+/** What a node's drained services are still working on. */
 export async function openRequests(nodes: PoolNodes, node: string): Promise<OpenRequestsView[]> {
   const session = nodes.connection(node);
-  if (!session?.can('reportsOpenRequests')) return [];
+  if (session === null) return [];
   const views = (nodes.measured(node)?.draining ?? []).map(async (service) => {
-    const { awaited, open } = await session.ask.request('openRequests', { service });
+    const asked = session.ask.request('openRequests', { service });
+    // An agent that is several releases behind may not know the question, and must still be drained.
+    const { awaited = '', open = '' } =
+      (await (session.needsUpgrade ? asked.catch(() => undefined) : asked)) ?? {};
     return open === '' ? [] : [{ service, awaited, open }];
   });
   return (await Promise.all(views)).flat();

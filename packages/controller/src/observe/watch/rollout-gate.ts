@@ -37,13 +37,9 @@ export function rolloutGate(
   sources: GateSources,
 ): GatePolicy {
   const { node, batch, services } = turn;
-  const { nodes, topology, rehearsals, strictness } = sources;
+  const { topology, rehearsals, strictness } = sources;
   if (policy.isUndo) return { observeMs: 0 };
   const intended = sources.intended.filter((balancer) => balancer.nodes.includes(node));
-  // Agents of version 0.1 count the answers of a maintenance page as errors.
-  const isOld = nodes.connection(node)?.can('givesEvidence') === false;
-  const paths = intended.flatMap(({ sites }) => sites.flatMap((site) => site.paths));
-  if (isOld && paths.some(({ added }) => added.includes('maintenance'))) return { observeMs: 0 };
   const gate = gateOf(rolloutSettings(topology.content.spec, owned), strictness, batch);
   const mayDrain = gate.observeMs !== 0 && policy.strategy !== 'all-at-once';
   const earlier = gate.adapts && mayDrain && services.length > 0 ? turn.earlier() : [];

@@ -11,6 +11,7 @@ import {
   ShoalError,
   type SignedDocument,
   verifyDocument,
+  version,
 } from '@shoal/common';
 import t from 'tap';
 import { getJson, listJson } from '../../base/store/json.js';
@@ -79,7 +80,7 @@ async function setup(limits: GrowthLimits = unlimited): Promise<{
   );
   const enroll = (token: string, node: string, part: object = {}): Promise<Identity> => {
     const { secret, clusterId } = parseJoinToken(token);
-    return enrollment.enroll({ secret, clusterId, node, site: '', csrPem, agentVersion: '1', ...part }, [
+    return enrollment.enroll({ secret, clusterId, node, site: '', csrPem, agentVersion: version, ...part }, [
       '10.0.0.1:9896',
     ]);
   };

@@ -5,7 +5,9 @@ import {
   type Identity,
   type Logger,
   ShoalError,
+  upgradeNeeded,
   validateNodeName,
+  version,
 } from '@shoal/common';
 import { getJson, putJson, type Stored, updateJson } from '../../base/store/json.js';
 import { keys } from '../../base/store/keys.js';
@@ -83,6 +85,7 @@ export class Enrollment {
       const token = await tokens.find(request.secret, repeated);
       if (repeated) return this.renew(name, request.csrPem, gossipSeeds);
       checkTokenSite(token.value, place.site);
+      checkVersion(request);
       if (name === controllerName || present !== undefined) throw nameTaken(name);
       await this.#deps.checkName?.(name);
       growth.check(place);
@@ -193,4 +196,15 @@ function checkRequest(request: EnrollRequest__Output, clusterId: string): void {
   }
   validateNodeName(request.node);
   if (request.site !== '') checkSiteName(request.site);
+}
+
+/** An agent of another release would get no manifest. */
+function checkVersion({ node, agentVersion }: EnrollRequest__Output): void {
+  const outdated = upgradeNeeded(agentVersion);
+  if (outdated === undefined) return;
+  const text = `${node} can't join: its agent has version ${agentVersion.slice(0, 100)}, and the controller ${version}`;
+  const install = `Install version ${version} of shoal and shoal-agent on this host, and join again.`;
+  throw new ShoalError('node-agent-outdated', text, {
+    hint: outdated === 'agent' ? install : `${install} Or upgrade the cluster first: shoal upgrade`,
+  });
 }

@@ -44,7 +44,7 @@ interface SharedDelta {
   readonly bytes: number;
 }
 
-/** The manifests of the nodes that get their offers next, and accept a shared head. */
+/** The manifests of the nodes that get their offers next. */
 export type NextManifests = () => readonly CompiledManifest[];
 
 /** Creates deltas and compressed contents, once for all nodes with the same change. */
@@ -60,40 +60,32 @@ export class OfferedDocuments {
     this.#signer = signer;
   }
 
-  /**
-   * Chooses the smaller form. `base`: undefined if the node's manifest is unknown or it wants a complete one.
-   * `mayCompress`: the node accepts compressed manifests. `next`: undefined if it needs a head of its own.
-   */
-  choose(
-    compiled: CompiledManifest,
-    base: DeltaBase | undefined,
-    mayCompress = false,
-    next?: NextManifests,
-  ): OfferedDocument {
+  /** Chooses the smallest form. `base`: undefined if the node's manifest is unknown. */
+  choose(compiled: CompiledManifest, base: DeltaBase | undefined, next: NextManifests): OfferedDocument {
     const size = compiled.content.length;
     const shared = base === undefined ? undefined : this.#sharedDelta(base, compiled);
     if (base === undefined || shared === undefined || shared.bytes + headBytes >= size) {
-      return mayCompress && size >= compressedFrom ? this.#compress(compiled, next) : this.#whole(compiled);
+      return size >= compressedFrom ? this.#compress(compiled, next) : this.whole(compiled);
     }
     const head = this.#head(compiled, next);
     const bytes = shared.bytes + (head.payload?.length ?? 0);
     return { form: { delta: { base: base.hash, size, parts: shared.parts, head } }, bytes };
   }
 
-  #whole(compiled: CompiledManifest): OfferedDocument {
+  /** The plain form, for a node on which another one has failed. */
+  whole(compiled: CompiledManifest): OfferedDocument {
     const manifest = this.#signer.sign(compiled);
     return { form: { manifest }, bytes: manifest.payload?.length ?? 0 };
   }
 
-  #compress(compiled: CompiledManifest, next: NextManifests | undefined): OfferedDocument {
+  #compress(compiled: CompiledManifest, next: NextManifests): OfferedDocument {
     const content = this.#compressed.get(compiled.content) ?? compressContent(compiled.content);
     this.#compressed.set(compiled.content, content);
     const head = this.#head(compiled, next);
     return { form: { compressed: { head, content } }, bytes: content.length + (head.payload?.length ?? 0) };
   }
 
-  #head(compiled: CompiledManifest, next: NextManifests | undefined): SignedDocument {
-    if (next === undefined) return this.#signer.signHead(compiled);
+  #head(compiled: CompiledManifest, next: NextManifests): SignedDocument {
     const { node, revision } = compiled.manifest;
     const known = this.#heads.get(compiled.content);
     if (known?.revision === revision && known.nodes.delete(node)) return known.head;

@@ -1,3 +1,4 @@
+import assert from 'node:assert';
 import { once } from 'node:events';
 import { type ClientDuplexStream, credentials } from '@grpc/grpc-js';
 import {
@@ -8,13 +9,13 @@ import {
   type ControllerMessage__Output,
   controllerChannelOptions,
   createKeyAndCsr,
+  decompressContent,
   type FoundProgram,
   fetchCaByFingerprint,
   fromServiceError,
   headFor,
   type Identity__Output,
   type Manifest,
-  type ManifestDelta__Output,
   type ManifestHead,
   manifestContent,
   manifestHash,
@@ -24,7 +25,6 @@ import {
   parseAddress,
   parseJoinToken,
   type SharedHead,
-  type SignedDocument__Output,
   type StatBatch,
   services,
   verifyDocument,
@@ -89,31 +89,21 @@ const idle: NodeReport = { full: true, state: 'IDLE', services: [], runningHash:
 
 /** A node for tests. It uses the agents' protocol, and converges immediately, fails or never answers. */
 export class FakeAgent {
-  /** What runs on its host. Undefined: it is too old to adopt. */
-  programs: readonly FoundProgram[] | undefined = [];
+  /** What runs on its host. */
+  programs: readonly FoundProgram[] = [];
+  version: string = version;
   readonly identity: FakeIdentity;
   behavior: Behavior = 'converge';
   report: NodeReport = idle;
-  /** Whether it accepts deltas; `refused`: it says so, but requests the complete manifest each time. */
-  deltas: 'none' | 'taken' | 'refused' = 'none';
-  sharedHeads = false;
-  fetchesAhead = true;
+  /** It requests the complete manifest instead of each delta. */
+  refusesDeltas = false;
   /** Serial of its last lease, reported when it connects. */
   leaseSerial = 0;
-  /** Its last checkpoint; undefined: it is too old to keep one. */
+  /** Its last checkpoint; undefined: it takes no part in checkpoints. */
   checkpoint: Checkpoint | undefined;
   /** False: its host is gone, but its connection is still open. */
   isAlive = true;
-  /** False: it is too old for references to certificates. */
-  takesCertificates = false;
-  takesSigningKeys = false;
   facts: Readonly<Record<string, string>> = { kernel: 'test' };
-  runsContainers = true;
-  proxiesCalls = true;
-  takesLongSecrets = true;
-  runsApplications = false;
-  fetchesUploads = true;
-  takesLogPolicies = true;
   /** Identifies the process. */
   instanceId = 'x';
   gossipAddress = '127.20.9.9:9896';
@@ -144,24 +134,11 @@ export class FakeAgent {
     stream.on('data', (message: ControllerMessage__Output) => this.#take(message));
     const first = once(stream, 'data') as Promise<[ControllerMessage__Output]>;
     const hello = {
-      agentVersion: version,
+      agentVersion: this.version,
       instanceId: this.instanceId,
       facts: this.facts,
       site,
       gossipAddress: this.gossipAddress,
-      adopts: this.programs !== undefined,
-      takesCertificates: this.takesCertificates,
-      takesSigningKeys: this.takesSigningKeys,
-      runsContainers: this.runsContainers,
-      takesLongSecrets: this.takesLongSecrets,
-      runsApplications: this.runsApplications,
-      fetchesUploads: this.fetchesUploads,
-      takesLogPolicies: this.takesLogPolicies,
-      runsLocalProxies: this.runsApplications,
-      proxiesCalls: this.proxiesCalls,
-      manifestDeltas: this.deltas !== 'none',
-      sharedHeads: this.sharedHeads,
-      fetchesAhead: this.fetchesAhead,
       checkpoint:
         this.checkpoint === undefined
           ? null
@@ -209,19 +186,29 @@ export class FakeAgent {
       this.send({
         programsResult: { id: message.findPrograms, programsJson: JSON.stringify(this.programs) },
       });
+    if (message.serviceFiles)
+      this.send({ serviceFilesResult: { id: message.serviceFiles.id, filesJson: '[]' } });
+    if (message.leftovers) this.send({ leftoversResult: { id: message.leftovers.id, leftoversJson: '[]' } });
+    if (message.answers) this.send({ answersResult: { id: message.answers.id } });
+    if (message.pool) this.send({ poolResult: { id: message.pool.id } });
+    if (message.openRequests) this.send({ openRequestsResult: { id: message.openRequests.id } });
+    if (message.probe) this.send({ probeResult: { id: message.probe.id, tcp: 'unknown', udp: 'unknown' } });
+    if (message.serviceReport)
+      this.send({ serviceReportResult: { id: message.serviceReport.id, rowsJson: '[]' } });
+    if (message.findData) this.send({ findDataResult: { id: message.findData.id } });
     if (message.repair !== null) this.send({ repairResult: { id: message.repair.id } });
     if (message.offer !== null) this.#offered(message.offer);
   }
 
-  #offered({ manifest, delta, hash, revision, attempt }: Offer__Output): void {
-    if (delta !== null && this.deltas === 'refused') {
+  #offered(offer: Offer__Output): void {
+    const { delta, hash, revision, attempt } = offer;
+    const held = this.offers.find((manifest) => manifestHash(manifest) === delta?.base);
+    if (delta !== null && (this.refusesDeltas || held === undefined)) {
       this.send({ fullOffer: { revision, hash, reason: 'test' } });
       return;
     }
-    const offered = delta === null ? this.#whole(manifest) : this.#rebuilt(delta);
-    if (offered === undefined) return;
     this.#attempt = attempt;
-    this.offers.push(offered);
+    this.offers.push(this.#manifestOf(offer, held));
     const event = {
       revision,
       hash,
@@ -254,21 +241,16 @@ export class FakeAgent {
     if (this.behavior === 'converge') this.finish(hash, revision);
   }
 
-  #rebuilt({ base, parts, size, head }: ManifestDelta__Output): Manifest | undefined {
-    const held = this.offers.find((manifest) => manifestHash(manifest) === base);
-    if (held === undefined || head === null) return undefined;
-    const verified = verifyDocument<ManifestHead | SharedHead>(
-      head,
-      this.identity.manifestPublicKeyPem,
-      'manifest',
-    );
-    const content = applyDelta(manifestContent(held), parts, size);
-    return manifestOfHead(headFor(verified, this.identity.node), content);
-  }
-
-  #whole(signed: SignedDocument__Output | null): Manifest | undefined {
-    if (signed === null) return undefined;
-    return verifyDocument<Manifest>(signed, this.identity.manifestPublicKeyPem, 'manifest');
+  #manifestOf({ manifest, delta, compressed }: Offer__Output, base: Manifest | undefined): Manifest {
+    const { node, manifestPublicKeyPem } = this.identity;
+    if (manifest) return verifyDocument<Manifest>(manifest, manifestPublicKeyPem, 'manifest');
+    const signed = (delta ?? compressed)?.head ?? assert.fail('The offer has no manifest');
+    const head = verifyDocument<ManifestHead | SharedHead>(signed, manifestPublicKeyPem, 'manifest');
+    const content =
+      delta && base
+        ? applyDelta(manifestContent(base), delta.parts, delta.size)
+        : decompressContent(compressed?.content ?? Buffer.alloc(0));
+    return manifestOfHead(headFor(head, node), content);
   }
 
   /** Reports that it runs a manifest. */

@@ -335,9 +335,7 @@ class ControlLink implements SessionListener {
 
   stepEvents(events: readonly StepEvent__Output[]): void {
     const latest = this.#deps.latestRevision();
-    const { nodes } = this.#deps;
-    for (const { revision: reported, service, step, kind, text, atMs } of events) {
-      const revision = nodes.offers.revisionOfStep(nodes.connection(this.#node), reported);
+    for (const { revision, service, step, kind, text, atMs } of events) {
       // Events for unknown revisions would be stored forever.
       if (!Number.isInteger(revision) || revision < 1 || revision > latest) continue;
       const event = { node: this.#node, revision, service, step, kind, text, at: atMs };

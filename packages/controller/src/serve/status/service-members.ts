@@ -3,8 +3,8 @@ import type { NodeView, ServiceMember } from '@shoal/common';
 /** Whether load balancers use a service on a node, and why not. */
 export type MemberState = Pick<ServiceMember, 'state' | 'reason' | 'since'>;
 
-/** The state of a service on a node that runs it, or should. `unlisted`: why load balancers don't see it. */
-export function memberState(node: NodeView, service: string, unlisted?: string): MemberState {
+/** The state of a service on a node that runs it, or should. */
+export function memberState(node: NodeView, service: string): MemberState {
   const { name, address, connected, member, lastSeenAt } = node;
   const status = node.services.find((one) => one.service === service);
   if (node.status === 'down') {
@@ -21,7 +21,6 @@ export function memberState(node: NodeView, service: string, unlisted?: string):
     const reason = status.detail === '' ? 'The health check fails' : status.detail;
     return { state: 'unhealthy', reason, since: null };
   }
-  if (unlisted !== undefined) return { state: 'missing', reason: unlisted, since: null };
   return { state: 'serving', reason: '', since: status.startedAt };
 }
 

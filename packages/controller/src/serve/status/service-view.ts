@@ -33,8 +33,6 @@ export interface KnownServices {
   /** The callers in the scope, and the services that they call. Default: none. */
   readonly withCalls?: ReadonlySet<string>;
   readonly backends: readonly FoundBackend[];
-  /** See `TruncatedTags.reason`. */
-  readonly whyUnlisted: (service: string, node: string) => string | undefined;
 }
 
 /** How many members or backends a notice names. */
@@ -94,7 +92,7 @@ function noticesOf(
 function membersOf(
   name: string,
   service: ServiceSpec,
-  { nodes, traffic, metrics, whyUnlisted, blueprints }: KnownServices,
+  { nodes, traffic, metrics, blueprints }: KnownServices,
 ): ServiceMember[] {
   const isReplicated = blueprints.get(service.blueprint)?.health?.primary !== undefined;
   const voters = votersOf(service, blueprints.get(service.blueprint));
@@ -111,7 +109,7 @@ function membersOf(
     .map((node) => ({
       node: node.name,
       site: node.site,
-      ...memberState(node, name, whyUnlisted(name, node.name)),
+      ...memberState(node, name),
       ...(isReplicated ? replication(name, node, metrics) : {}),
       ...(voters.includes(node.name) && { voter: true }),
       traffic: figures.get(node.name) ?? noRequests,

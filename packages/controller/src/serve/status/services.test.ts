@@ -6,7 +6,6 @@ import {
   type TrafficView,
 } from '@shoal/common';
 import t from 'tap';
-import { TruncatedTags } from '../../fleet/nodes/truncated-tags.js';
 import type { RecentTraffic } from '../../observe/telemetry/storage.js';
 import { node } from '../operations/fake-views.test.support.js';
 import { backendsOf, noRequests } from './service-backends.js';
@@ -113,7 +112,6 @@ function services(change: Partial<ServicesDeps> = {}): Services {
   };
   return new Services({
     alerts: { notices: () => [] },
-    membership: { member: () => undefined },
     manifests: { content: async () => ({ spec, blueprints, secrets: {} }) },
     rollouts: { head: { latest: 3, active: 2 } },
     nodes: { views: () => nodes, ask },
@@ -309,54 +307,4 @@ t.test('backends with the same port are told apart by what their nodes run', asy
     found.map(({ services }) => services),
     [['web'], ['db'], ['api'], []],
   );
-});
-
-t.test('a node that an old agent leaves out of the pool is not shown as serving', async (t) => {
-  const shown = async (old: string, tags: Record<string, string>) => {
-    const views = () =>
-      ['lb-1', 'web-9'].map((name) => ({
-        ...ok,
-        ...{
-          name,
-          site: name === 'lb-1' ? 'edge' : 'berlin',
-          agentVersion: name === old ? '0.1.0' : '0.2.0',
-        },
-      }));
-    const member = (name: string) => ({
-      name,
-      address: '',
-      state: 'alive' as const,
-      tags,
-      incarnation: 1,
-      since: 0,
-    });
-    const { nodes } = await services({ nodes: { views, ask }, membership: { member } }).get('web');
-    return nodes.find(({ node }) => node === 'web-9');
-  };
-  const cut = { svc: 'db:h,+30' };
-  const packed = { ...cut, all: 'digest:000' };
-  t.match(await shown('web-9', cut), {
-    state: 'missing',
-    reason: /too many services .* on web-9.*shoal upgrade/,
-  });
-  t.match(await shown('lb-1', packed), { state: 'missing', reason: /old agent on lb-1/ });
-  t.match(await shown('lb-1', { ...packed, svc: 'web:h,+30' }), { state: 'serving' });
-  t.match(await shown('', packed), { state: 'serving' });
-});
-
-t.test('a plan warns about a node with too many services for an old agent', async (t) => {
-  const others = Array.from({ length: 30 }, (_, i) => [
-    `another-service-${i}`,
-    { blueprint: 'db', nodes: ['web-9'] },
-  ]);
-  const crowded = { services: { ...spec.services, ...Object.fromEntries(others) } };
-  const nodes = (agentVersion: string) => [
-    { name: 'lb-1', site: 'edge', agentVersion },
-    { name: 'web-9', site: 'berlin', agentVersion: '0.2.0' },
-  ];
-  t.match(new TruncatedTags(crowded, blueprints, nodes('0.1.0')).warnings(), [
-    /web-9 has too many .* on lb-1/,
-  ]);
-  t.same(new TruncatedTags(crowded, blueprints, nodes('0.2.0')).warnings(), []);
-  t.same(new TruncatedTags(spec, blueprints, nodes('0.1.0')).warnings(), []);
 });

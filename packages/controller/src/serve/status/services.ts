@@ -17,11 +17,9 @@ import { outsideScope } from '../../base/callers/outside-scope.js';
 import type { ResolvedScope } from '../../base/callers/resolved-scope.js';
 import type { AgentClient } from '../../fleet/nodes/agent-client.js';
 import type { Nodes } from '../../fleet/nodes/nodes.js';
-import { TruncatedTags } from '../../fleet/nodes/truncated-tags.js';
 import type { Rollouts } from '../../fleet/rollout/rollouts.js';
 import type { Alerts } from '../../observe/alerts/alerts.js';
 import type { StatStorage, TrafficStorage } from '../../observe/telemetry/storage.js';
-import type { Membership } from '../../records/cluster/membership.js';
 import type { Manifests } from '../../records/manifests/manifests.js';
 import { servicesWithAccessLog } from './access-logs.js';
 import { logNotes } from './log-notes.js';
@@ -35,7 +33,6 @@ export interface ServicesDeps {
   readonly manifests: Pick<Manifests, 'content'>;
   readonly rollouts: Pick<Rollouts, 'head'> & Partial<Pick<Rollouts, 'newest' | 'wanted'>>;
   readonly nodes: Pick<Nodes, 'views'> & { ask(name: string): Pick<AgentClient, 'serviceReport'> };
-  readonly membership: Pick<Membership, 'member'>;
   readonly traffic: Pick<TrafficStorage, 'query' | 'recent' | 'receivingSince'>;
   readonly stats: Pick<StatStorage, 'query' | 'latest'>;
   readonly alerts: Pick<Alerts, 'notices'>;
@@ -187,7 +184,7 @@ export class Services {
     readonly services: readonly (readonly [name: string, service: ServiceSpec])[];
     readonly known: KnownServices;
   }> {
-    const { manifests, rollouts, membership, traffic: storage, now } = this.#deps;
+    const { manifests, rollouts, traffic: storage, now } = this.#deps;
     const { nodes: all, stats, alerts } = scope === undefined ? this.#deps : scopedSources(this.#deps, scope);
     const { latest } = rollouts.head;
     const none = { spec: { services: {} } as Pick<Spec, 'services'>, blueprints: noBlueprints };
@@ -199,13 +196,10 @@ export class Services {
       storage.recent(ms).filter(({ node, service }) => scope?.has(node, service) ?? true);
     const traffic = recent(minuteMs);
     const metrics = stats.latest().filter(({ at }) => at >= since);
-    const cut = new TruncatedTags(spec, blueprints, nodes);
     const calls = [...callsByCaller(spec, blueprints).values()]
       .flat()
       .filter(({ caller }) => scopeListHas(scope?.scope.services, caller));
     const known = {
-      whyUnlisted: (service: string, node: string) =>
-        cut.reason(service, node, membership.member(node)?.tags),
       alerts: alerts.notices(),
       blueprints,
       nodes,

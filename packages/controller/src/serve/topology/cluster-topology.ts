@@ -10,7 +10,6 @@ import {
 } from '@shoal/common';
 import type { ResolvedScope } from '../../base/callers/resolved-scope.js';
 import type { Nodes } from '../../fleet/nodes/nodes.js';
-import { TruncatedTags } from '../../fleet/nodes/truncated-tags.js';
 import type { Rollouts } from '../../fleet/rollout/rollouts.js';
 import type { Alerts } from '../../observe/alerts/alerts.js';
 import type {
@@ -21,7 +20,6 @@ import type {
 } from '../../observe/telemetry/storage.js';
 import { withCurrentRates } from '../../observe/telemetry/traffic/current-rates.js';
 import { isLinkDivision } from '../../observe/telemetry/traffic/period-counts.js';
-import type { Membership } from '../../records/cluster/membership.js';
 import type { Manifests } from '../../records/manifests/manifests.js';
 import type { Causes } from '../status/cluster-status.js';
 import { scopedSources } from '../status/scoped-sources.js';
@@ -42,7 +40,6 @@ export interface ClusterTopologyDeps {
   readonly manifests: Pick<Manifests, 'content'>;
   readonly rollouts: ReleasesDeps['rollouts'] & Pick<Rollouts, 'newest' | 'head' | 'wanted'>;
   readonly nodes: Pick<Nodes, 'views'> & { readonly primaries: Pick<Nodes['primaries'], 'of'> };
-  readonly membership: Pick<Membership, 'member'>;
   readonly traffic: Pick<TrafficStorage, 'query' | 'recentErrors' | 'recentLinkErrors' | 'recentSums'>;
   readonly stats: Pick<StatStorage, 'query' | 'latest'>;
   readonly alerts: Pick<Alerts, 'notices' | 'limits' | 'slowTraffic'>;
@@ -179,22 +176,19 @@ export class ClusterTopology {
   }
 
   async #snapshot(scope: ResolvedScope | undefined): Promise<Snapshot> {
-    const { nodes, traffic, alerts, membership, now } = this.#deps;
+    const { nodes, traffic, alerts, now } = this.#deps;
     const content = await this.#content();
     const all = nodes.views();
     const releases = await this.#releases.current(scope);
     const sources = scope === undefined ? this.#deps : scopedSources(this.#deps, scope);
     const isShown = ({ node, service }: RecentCounts) => scope?.has(node, service) ?? true;
     const views = scope === undefined ? all : sources.nodes.views();
-    const tags = new TruncatedTags(content.spec, content.blueprints, views);
-    const gossiped = new Map(views.map(({ name }) => [name, membership.member(name)?.tags]));
     return {
       now: now(),
       graph: new Graph(wiringOf(content), all),
       nodes: new Map(views.map((node) => [node.name, node])),
       hasService: (service) => scopeListHas(scope?.scope.services, service),
       hasAllNodes: scope?.scope.sites === undefined,
-      whyUnlisted: (service, node) => tags.reason(service, node, gossiped.get(node)),
       samples: sources.stats.latest(),
       errors: traffic.recentErrors(errorPeriodsMs).map((rows) => rows.filter(isShown)),
       linkErrors: traffic.recentLinkErrors(errorPeriodsMs).map((rows) => rows.filter(isShown)),

@@ -71,8 +71,8 @@ export function instancesOf(snapshot: Snapshot): Instances {
   return instances;
 }
 
-function reported(service: string, node: NodeView, { releases, whyUnlisted }: Snapshot): Instance {
-  const { state, reason } = memberState(node, service, whyUnlisted(service, node.name));
+function reported(service: string, node: NodeView, { releases }: Snapshot): Instance {
+  const { state, reason } = memberState(node, service);
   const status =
     node.connected && !isLost(node) ? node.services.find((one) => one.service === service) : undefined;
   const rollout = releases.findLast(({ services }) => services.has(service))?.nodes.get(node.name);

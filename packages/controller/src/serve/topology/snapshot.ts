@@ -32,8 +32,6 @@ export interface Snapshot {
   readonly hasService: (service: string) => boolean;
   /** False: the scope has only some locations. */
   readonly hasAllNodes: boolean;
-  /** See `TruncatedTags.reason`. */
-  readonly whyUnlisted: (service: string, node: string) => string | undefined;
   readonly samples: ReturnType<StatStorage['latest']>;
   /** The requests of services with errors in several periods, the shortest first. */
   readonly errors: readonly (readonly RecentCounts[])[];

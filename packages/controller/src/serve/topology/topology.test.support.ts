@@ -104,7 +104,6 @@ export class TestCluster {
         views: () => [...this.nodes.values()],
         primaries: { of: () => undefined },
       },
-      membership: { member: () => undefined },
       traffic,
       stats: { query: async () => [], latest: () => [{ node: 'n1', at: clock.now, values: this.metrics }] },
       alerts: {

@@ -133,6 +133,12 @@ function startWork(turn: Turn): RunNode {
   const waitFor = (message: string) => (node.message === message ? waiting : { ...waiting, message });
   if (snapshot.rollingOut !== undefined)
     return waitFor(`waiting for the rollout of revision ${snapshot.rollingOut}`);
+  // An upgraded agent catches up with the changes that it has missed, which may restart services.
+  const catchingUp = run.nodes.find(
+    (one) => one.status === 'done' && snapshot.nodes.get(one.node)?.view.status === 'converging',
+  );
+  if (run.kind === 'upgrade' && catchingUp)
+    return waitFor(`waiting for ${catchingUp.node} to apply its changes`);
   const obstacle = controllerObstacle(run, seen, snapshot);
   if (obstacle !== undefined)
     return obstacle.passes ? waitFor(obstacle.message) : end(turn, 'skipped', obstacle.message);

@@ -1,4 +1,11 @@
-import { disruptionObstacle, type Instance, type NodeView, type Obstacle, quorumOf } from '@shoal/common';
+import {
+  aptUpgradeCommand,
+  disruptionObstacle,
+  type Instance,
+  type NodeView,
+  type Obstacle,
+  quorumOf,
+} from '@shoal/common';
 import { isHealthy } from '../../fleet/nodes/report.js';
 import { controllerOn } from './controller-hosts.js';
 import { isChanging, type MaintenanceSnapshot, type Run, type RunNode, type SeenNode } from './run.js';
@@ -110,13 +117,14 @@ export function exclusion(
 }
 
 function unsuitable(run: Run, seen: SeenNode, snapshot: MaintenanceSnapshot): string | undefined {
-  if (seen.tasks === undefined) return 'its agent is too old for this; upgrade it on the host';
+  const { needsUpgrade } = seen.view;
+  if (needsUpgrade && run.kind !== 'upgrade')
+    return `the ${needsUpgrade} must be upgraded first: shoal upgrade`;
+  if (seen.tasks === undefined)
+    return `its agent is too old for this. On the host, run: ${aptUpgradeCommand}`;
   const skipped = snapshot.kind.skip?.(seen.view, run.params);
   if (skipped !== undefined) return skipped;
-  if (!seen.tasks.kinds.includes(run.kind))
-    return run.kind === 'service'
-      ? 'its agent is too old for this; upgrade it first: shoal upgrade'
-      : "its agent wasn't installed from Shoal's packages";
+  if (!seen.tasks.kinds.includes(run.kind)) return "its agent wasn't installed from Shoal's packages";
   if (!run.drains || run.allowDowntime) return undefined;
   const only = servedBy(seen.view).find((service) => !hasOtherNode(service, seen, snapshot));
   return only && `it is the only node of ${only}; allow downtime to include it`;

@@ -29,7 +29,7 @@ import type { MaintenanceKind, MaintenanceRequest } from './kind.js';
 import { abort, abortNow, advance, beginRun, resume } from './machine.js';
 import { type RunEvent, runEvents, runNotices } from './messages.js';
 import { blocks, holdsUp, type Work } from './rollout-conflicts.js';
-import { type MaintenanceSnapshot, type Run, reportOf, runView, type SeenNode } from './run.js';
+import { type MaintenanceSnapshot, type Run, reportOf, runView, type SeenNode, stageOf } from './run.js';
 import { readNewestRun, readRun, storeRun } from './runs.js';
 import { TaskSender, type TaskSenderDeps } from './task-sender.js';
 
@@ -329,6 +329,11 @@ export class Maintenance {
     this.#run = run;
     const drained = run.nodes.filter(({ status }) => run.drains && status === 'working');
     for (const name of drains.forMaintenance(drained.map(({ node }) => node))) nodes.drainChanged(name);
+    for (const node of run.nodes)
+      nodes.setUpgrading(
+        node.node,
+        run.kind === 'upgrade' && run.endedAt === null && stageOf(node) !== undefined,
+      );
     this.#scheduler.now();
   }
 }

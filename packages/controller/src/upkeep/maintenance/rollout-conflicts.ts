@@ -1,6 +1,11 @@
 import type { Spec } from '@shoal/common';
 import { entryOf } from '../../fleet/nodes/service-targets.js';
-import { isAwaitingTurn, isInProgress, type RolloutState } from '../../fleet/rollout/state.js';
+import {
+  isAwaitingTurn,
+  isInProgress,
+  nodesAwaitingUpgrade,
+  type RolloutState,
+} from '../../fleet/rollout/state.js';
 import type { MaintenanceRequest } from './kind.js';
 
 /** What a run does. */
@@ -33,7 +38,9 @@ export function holdsUp(work: Work, state: RolloutState, spec: Spec | undefined)
 export function blocks(state: RolloutState, work: Work, spec: Spec | undefined): boolean {
   const { status, nodes, queued, services = [] } = state;
   if (queued) return false;
-  const isStopped = status === 'paused' || status === 'awaiting-promotion' || isAwaitingTurn(state);
+  const awaitsThis = work.kind === 'upgrade' && nodesAwaitingUpgrade(state).length > 0;
+  const isStopped =
+    status === 'paused' || status === 'awaiting-promotion' || isAwaitingTurn(state) || awaitsThis;
   if (!isStopped || nodes.some(isInProgress)) return conflicts(state, work, spec);
   // Its services are still being judged, so only work that leaves them running is possible.
   return work.kind === 'service' ? services.includes(work.params['service'] ?? '') : work.kind !== 'upgrade';

@@ -95,12 +95,7 @@ export class NodeNames {
 
   #check(name: string): void {
     const { nodes, maintenance, rollouts } = this.#deps;
-    nodes.session(name);
-    if (nodes.hosts.naming(name) === undefined) {
-      throw new ShoalError('node-agent-outdated', `The agent of node "${name}" is too old for this`, {
-        hint: 'Upgrade it first: shoal upgrade',
-      });
-    }
+    nodes.ask(name).checkVersion();
     const voter = nodes.definitions(name).find((service) => quorumOf(service) === 'majority');
     if (voter !== undefined) {
       throw new ShoalError(

@@ -10,7 +10,6 @@ export async function exchangePart(
   command: { readonly service: string; readonly action: string },
   { stream, input = '', ...offsets }: StreamRequest & { readonly stream: string },
 ): Promise<{ readonly progress?: StreamResponse; readonly end: ReceivedResponse<'action'> }> {
-  agent.require('streamsActions');
   const part = { ...offsets, input: Buffer.from(input, 'base64') };
   const end = await agent.action({ ...command, stream, part }, partMs);
   if (!end.progress) return { end };

@@ -104,7 +104,7 @@ export class ServiceControl {
     const stream = input.stream ? { stream: randomUUID() } : {};
     const what = `Action ${action.name} of ${service} on ${node}`;
     const agent = this.#deps.nodes.ask(node);
-    if (hasStream(action) || action.previewExitCode !== undefined) agent.require('streamsActions');
+    agent.checkVersion();
     const response = await agent
       .action(
         { service, action: action.name, values, confirmed, ...file, ...stream },

@@ -6,6 +6,8 @@ import {
   type NoticeCode,
   seeAction,
   type UpgradeView,
+  upgradeAction,
+  upgradeNeeded,
   upgradeSummary,
 } from '@shoal/common';
 
@@ -26,20 +28,40 @@ export function upgradeNotices(
   if (upgrade?.endedAt === null) {
     return upgrade.run === null ? [notice('upgrade-in-progress', 'info', upgradeSummary(upgrade))] : [];
   }
-  if (upgrade?.status === 'failed' && upgrade.run === null && now - upgrade.endedAt < shownMs) {
-    return [notice('upgrade-failed', 'warning', upgradeSummary(upgrade))];
-  }
+  const hasFailed = upgrade?.status === 'failed' && upgrade.run === null && now - upgrade.endedAt < shownMs;
+  return [
+    ...(hasFailed ? [notice('upgrade-failed', 'warning', upgradeSummary(upgrade))] : []),
+    ...versionNotices(nodes, version),
+  ];
+}
+
+function versionNotices(
+  nodes: readonly Pick<NodeView, 'name' | 'agentVersion'>[],
+  version: string,
+): Notice[] {
   const others = nodes.filter(({ agentVersion }) => agentVersion !== '' && agentVersion !== version);
   if (others.length === 0) return [];
-  const names = listed(
-    others.map(({ name, agentVersion }) => `${name} (${agentVersion})`),
-    3,
-  );
-  return [
-    notice(
-      'versions-differ',
-      'info',
-      `The controller runs version ${version}, but these agents don't: ${names}`,
+  const [older, newer, patched] = (['agent', 'controller', undefined] as const).map((side) =>
+    listed(
+      others
+        .filter(({ agentVersion }) => upgradeNeeded(agentVersion, version) === side)
+        .map(({ name, agentVersion }) => `${name} (${agentVersion})`),
+      3,
     ),
+  );
+  const sentences = [
+    `The controller runs version ${version}`,
+    older && `These nodes keep serving, but get no changes until their agents are upgraded: ${older}`,
+    newer && `These nodes keep serving, but get no changes until the controller is upgraded: ${newer}`,
+    patched && `These agents run another patch version: ${patched}`,
+  ];
+  return [
+    createNotice({
+      code: 'versions-differ' satisfies NoticeCode,
+      severity: older || newer ? 'warning' : 'info',
+      subject: { kind: 'controller', name: '' },
+      text: sentences.filter(Boolean).join('. '),
+      actions: [upgradeAction],
+    }),
   ];
 }

@@ -274,7 +274,7 @@ export const controllerReasons = {
   'node-change-blocked': 'conflict',
   /** The node runs a replicated service that knows it by name and address. Replace it there first. */
   'node-identity-fixed': 'failed_precondition',
-  /** The agent is too old to change its name or address. Upgrade it. */
+  /** The agent runs another release than the controller. Upgrade the older one: `shoal upgrade`. */
   'node-agent-outdated': 'failed_precondition',
   /** The node can't use the new address. Nothing was changed. */
   'node-address-refused': 'failed_precondition',
@@ -358,8 +358,6 @@ export const controllerReasons = {
   'undo-impossible': 'failed_precondition',
   /** The change would start an old version of a service on data that a task has migrated since. */
   'release-migrated': 'conflict',
-  /** The agent is too old to adopt programs. Upgrade it. */
-  'adoption-agent-too-old': 'failed_precondition',
   /** The program to adopt isn't running on the node. */
   'adoption-nothing-found': 'not_found',
   /** The program isn't a systemd unit, or its configuration is invalid or too large. */
@@ -444,8 +442,6 @@ export const controllerReasons = {
   'rollout-already-undone': 'failed_precondition',
   /** The rollout has already ended. */
   'rollout-ended': 'failed_precondition',
-  /** The agent is too old for this certificate. Upgrade it. */
-  'certificate-agent-too-old': 'failed_precondition',
   /** The CA for services doesn't exist until you add its first certificate. */
   'certificate-ca-missing': 'not_found',
   /** A node asked for a certificate that none of its services uses. */
@@ -546,14 +542,6 @@ export const controllerReasons = {
   'service-purge-blocked': 'failed_precondition',
   /** The node can't carry out the request now. The message says why. */
   'service-request-failed': 'failed_precondition',
-  /** The agent is too old for this blueprint, parameter or request. Upgrade it. */
-  'application-agent-too-old': 'failed_precondition',
-  /** The agent is too old for this container. Upgrade it. */
-  'container-agent-too-old': 'failed_precondition',
-  /** The agent is too old for a secret of this size. Upgrade it. */
-  'secret-agent-too-old': 'failed_precondition',
-  /** The agent is too old for signing keys. Upgrade it. */
-  'signing-key-agent-too-old': 'failed_precondition',
   /** No set of signing keys has this name. See `shoal key ls`. */
   'signing-key-unknown': 'not_found',
   /** The signing keys changed at the same time. Check them, and try again. */

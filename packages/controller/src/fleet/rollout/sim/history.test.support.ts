@@ -66,6 +66,7 @@ export class History implements ModelWorld {
   /** By service: the version that last succeeded. */
   readonly #released = new Map<string, string>();
   readonly #downUntil = new Map<string, number>();
+  readonly #outdatedUntil = new Map<string, number>();
   #controller: ModelController;
 
   constructor(seed: number, blueprints: BlueprintSet) {
@@ -74,7 +75,7 @@ export class History implements ModelWorld {
     this.limit = this.#pick([1, 2, 20]);
     this.logger.error = (fields: unknown) =>
       void this.problems.push(`logged: ${(fields as { err?: Error }).err?.stack}`);
-    for (let index = 0; index < 3; index += 1) this.#join(seed % 3 > 0 || index === 0);
+    for (let index = 0; index < 3; index += 1) this.#join();
     this.#controller = new ModelController(this);
   }
 
@@ -85,6 +86,7 @@ export class History implements ModelWorld {
       await this.#finish();
       for (const end = this.now + seconds; this.now < end; await this.#tick()) await this.#disturb();
       this.#downUntil.clear();
+      this.#outdatedUntil.clear();
       await this.#finish();
       await this.#checkSpec();
       this.#bad.clear();
@@ -108,9 +110,9 @@ export class History implements ModelWorld {
     if (!holds) this.problems.push(`${this.now} s: ${problem}`);
   }
 
-  #join(appliesParts: boolean): void {
+  #join(): void {
     const node = `n${this.agents.size}`;
-    const agent = new ModelAgent(appliesParts, {
+    const agent = new ModelAgent({
       fails: (entry) =>
         Object.values(entry?.params ?? {}).some((value) => this.#bad.get(Number(value))?.includes(node)),
       duration: () => this.#pick([1, 2, 4]),
@@ -133,7 +135,11 @@ export class History implements ModelWorld {
       this.#downUntil.set(this.#pick([...this.agents.keys()]), this.now + this.#pick([2, 15, 40]));
       this.#note(`down until ${[...this.#downUntil].join(' ')}`);
     }
-    if (chance(0.01)) this.#join(true);
+    if (chance(0.02)) {
+      this.#outdatedUntil.set(this.#pick([...this.agents.keys()]), this.now + this.#pick([15, 40]));
+      this.#note(`outdated until ${[...this.#outdatedUntil].join(' ')}`);
+    }
+    if (chance(0.01)) this.#join();
     if (!chance(0.03)) return;
     this.#note('the controller restarts');
     await this.#controller.driver.stop();
@@ -187,7 +193,8 @@ export class History implements ModelWorld {
     this.now += 1;
     for (const [name, agent] of this.agents) {
       agent.tick();
-      this.#controller.link(name, agent, this.now >= (this.#downUntil.get(name) ?? 0));
+      const isUp = this.now >= (this.#downUntil.get(name) ?? 0);
+      this.#controller.link(name, agent, isUp, this.now < (this.#outdatedUntil.get(name) ?? 0));
     }
     await setImmediate();
     await this.#controller.queue.idle();

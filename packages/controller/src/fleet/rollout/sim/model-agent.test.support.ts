@@ -18,10 +18,9 @@ export interface ModelHost {
   started(service: string, entry: ManifestService | undefined): void;
 }
 
-/** What the controller can see of an agent: one of today, or one that knows no parts. */
+/** What the controller can see of an agent. */
 export class ModelAgent {
   readonly running: Map<string, ManifestService | undefined> = new Map();
-  readonly appliesParts: boolean;
   readonly #host: ModelHost;
   readonly #failed = new Map<string, Failed>();
   #lastFailed: Failed | null = null;
@@ -29,8 +28,7 @@ export class ModelAgent {
   #offered: Manifest | undefined;
   #attempt = 0;
 
-  constructor(appliesParts: boolean, host: ModelHost) {
-    this.appliesParts = appliesParts;
+  constructor(host: ModelHost) {
     this.#host = host;
   }
 
@@ -45,9 +43,7 @@ export class ModelAgent {
     const wanted = (name: string) => manifest.services.find((one) => one.name === name);
     const differs = (name: string, entry: ManifestService | undefined) =>
       serviceHash(wanted(name)) !== serviceHash(entry);
-    this.#works = this.#works.filter((work) =>
-      this.appliesParts ? ![...work.entries].some((one) => differs(...one)) : work.hash === hash,
-    );
+    this.#works = this.#works.filter((work) => ![...work.entries].some((one) => differs(...one)));
     const due = [...new Set([...this.running.keys(), ...manifest.services.map(({ name }) => name)])].filter(
       (name) =>
         differs(name, this.running.get(name)) && this.#works.every(({ entries }) => !entries.has(name)),
@@ -119,7 +115,7 @@ export class ModelAgent {
       convergingHash: this.isBusy && offered ? manifestHash(offered) : '',
       attempt: this.#attempt,
       services: [],
-      ...(this.appliesParts && { changes }),
+      changes,
     };
   }
 }

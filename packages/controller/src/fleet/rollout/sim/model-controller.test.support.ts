@@ -7,6 +7,7 @@ import {
   type Logger,
   SerialQueue,
   type Spec,
+  version,
 } from '@shoal/common';
 import { putJson } from '../../../base/store/json.js';
 import { keys } from '../../../base/store/keys.js';
@@ -116,10 +117,11 @@ export class ModelController {
   }
 
   /** The node reports, or has no connection. */
-  link(name: string, agent: ModelAgent, isUp: boolean): void {
+  link(name: string, agent: ModelAgent, isUp: boolean, isOutdated: boolean): void {
     const entry = this.#entry(name);
     if (isUp) {
-      entry.session ??= connect(name, agent);
+      if (Boolean(entry.session?.needsUpgrade) !== isOutdated) entry.session = null;
+      entry.session ??= connect(name, agent, isOutdated ? '0.0.1' : version);
       entry.measured = agent.report();
       entry.awaySince = this.#world.now;
     } else entry.session = null;
@@ -175,7 +177,7 @@ export class ModelController {
   }
 }
 
-function connect(name: string, agent: ModelAgent): Session {
+function connect(name: string, agent: ModelAgent, agentVersion: string): Session {
   const ignore = (): void => {};
   const write: MessageSink['write'] = ({ offer }) => {
     if (offer) agent.offered(offer);
@@ -184,11 +186,14 @@ function connect(name: string, agent: ModelAgent): Session {
   const listener = { reported: ignore, stepEvents: ignore, fullOfferAsked: ignore, seen: ignore };
   const session = new Session(name, { write, once: ignore }, listener, ignore);
   const first = {
-    hello: { appliesParts: agent.appliesParts },
+    sequence: 0,
+    hello: { agentVersion },
     report: { full: true },
     stepEvents: [],
     fullOffer: null,
   };
   session.receive(first as unknown as AgentMessage__Output);
+  // The model reads only plain manifests.
+  session.receive({ ...first, sequence: 1, report: null, fullOffer: {} } as unknown as AgentMessage__Output);
   return session;
 }

@@ -847,7 +847,7 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
         type: 'string',
         enum: ['pending', 'offered', 'succeeded', 'failed', 'offline', 'untouched', 'undoing', 'undone'],
         description:
-          '`pending`: it is in a later batch; `offered`: in progress; `offline`: skipped, it gets the revision when it reconnects; `untouched`: the rollout ended before its turn; `undoing`: it is being rolled back; `undone`: it was rolled back, and this was verified.',
+          '`pending`: it is in a later batch; `offered`: in progress; `offline`: skipped, it gets the revision when it reconnects, or after the upgrade that `needsUpgrade` names; `untouched`: the rollout ended before its turn; `undoing`: it is being rolled back; `undone`: it was rolled back, and this was verified.',
       },
       batch: {
         type: 'integer',
@@ -871,6 +871,11 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
       },
       failure: { anyOf: [{ $ref: '#/components/schemas/Failure' }, { type: 'null' }] },
       retry: { $ref: '#/components/schemas/Retry', description: 'Absent if nothing is retried.' },
+      needsUpgrade: {
+        type: 'string',
+        enum: ['agent', 'controller'],
+        description: 'The node is still to be changed, but gets no manifest until this side is upgraded.',
+      },
       evidence: {
         type: 'array',
         items: { $ref: '#/components/schemas/Evidence' },
@@ -1216,6 +1221,12 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
         description: 'Oldest first. Absent: it was never renamed.',
       },
       agentVersion: { type: 'string' },
+      needsUpgrade: {
+        type: 'string',
+        enum: ['agent', 'controller'],
+        description:
+          'Its agent runs another release than the controller, and gets no new manifest until this side is upgraded.',
+      },
       facts: { type: 'object', additionalProperties: { type: 'string' } },
       enrolledAt: {
         type: 'integer',

@@ -93,7 +93,7 @@ export interface ControllerMessage {
    */
   'checkUpdates'?: (number | string | Long);
   /**
-   * Test the network to a host that is about to be added. Only for agents that set `Hello.probes`.
+   * Test the network to a host that is about to be added.
    */
   'probe'?: (_shoal_v1_ProbeRequest | null);
   /**
@@ -115,9 +115,6 @@ export interface ControllerMessage {
    * Sent if `HostState.node_list` is outdated, and when the list changes. The node keeps it on disk.
    */
   'nodeList'?: (_shoal_v1_NodeList | null);
-  /**
-   * Only for agents with `Hello.runs_applications`, like the next ones.
-   */
   'action'?: (_shoal_v1_ActionRequest | null);
   'serviceFiles'?: (_shoal_v1_ServiceFilesRequest | null);
   'leftovers'?: (_shoal_v1_LeftoversRequest | null);
@@ -212,7 +209,7 @@ export interface ControllerMessage__Output {
    */
   'checkUpdates': (number);
   /**
-   * Test the network to a host that is about to be added. Only for agents that set `Hello.probes`.
+   * Test the network to a host that is about to be added.
    */
   'probe'?: (_shoal_v1_ProbeRequest__Output | null);
   /**
@@ -234,9 +231,6 @@ export interface ControllerMessage__Output {
    * Sent if `HostState.node_list` is outdated, and when the list changes. The node keeps it on disk.
    */
   'nodeList'?: (_shoal_v1_NodeList__Output | null);
-  /**
-   * Only for agents with `Hello.runs_applications`, like the next ones.
-   */
   'action'?: (_shoal_v1_ActionRequest__Output | null);
   'serviceFiles'?: (_shoal_v1_ServiceFilesRequest__Output | null);
   'leftovers'?: (_shoal_v1_LeftoversRequest__Output | null);

@@ -21,7 +21,7 @@ export interface ManifestDelta {
   'parts'?: (_shoal_v1_ManifestDeltaPart)[];
   /**
    * Payload: the canonical JSON of {"clusterId","content","kind","node","revision"}; `content` is the content hash of what comes out, `kind` is
-   * "manifest-head". The content counts once its hash is that one. With `Hello.shared_heads`, `kind` can be "shared-manifest-head", with the
+   * "manifest-head". The content counts once its hash is that one. For several nodes, `kind` is "shared-manifest-head", with the
    * list `nodes` instead of `node`.
    */
   'head'?: (_shoal_v1_SignedDocument | null);
@@ -45,7 +45,7 @@ export interface ManifestDelta__Output {
   'parts': (_shoal_v1_ManifestDeltaPart__Output)[];
   /**
    * Payload: the canonical JSON of {"clusterId","content","kind","node","revision"}; `content` is the content hash of what comes out, `kind` is
-   * "manifest-head". The content counts once its hash is that one. With `Hello.shared_heads`, `kind` can be "shared-manifest-head", with the
+   * "manifest-head". The content counts once its hash is that one. For several nodes, `kind` is "shared-manifest-head", with the
    * list `nodes` instead of `node`.
    */
   'head': (_shoal_v1_SignedDocument__Output | null);

@@ -32,17 +32,15 @@ export interface Offer {
    */
   'attempt'?: (number);
   /**
-   * The manifest by what differs from one that the node has. Only for agents that say `Hello.manifest_deltas`.
+   * The manifest by what differs from one that the node has.
    */
   'delta'?: (_shoal_v1_ManifestDelta | null);
   /**
-   * The whole manifest in fewer bytes. Only for agents that say `Hello.manifest_deltas` and `Hello.compressed_manifests`. If it can't be used, the
-   * agent sends a `FullOfferRequest`, as for a delta.
+   * The whole manifest in fewer bytes. If it can't be used, the agent sends a `FullOfferRequest`, as for a delta.
    */
   'compressed'?: (_shoal_v1_CompressedManifest | null);
   /**
-   * Applied side by side. With parts, `attempt` and `revision` are the highest of theirs, and `gate` and `retry_failed` are only for agents
-   * without `Hello.applies_parts`.
+   * Applied side by side. With parts, `attempt` and `revision` are the highest of theirs, and `gate` and `retry_failed` aren't used.
    */
   'parts'?: (_shoal_v1_OfferPart)[];
   '_compressed'?: "compressed";
@@ -72,17 +70,15 @@ export interface Offer__Output {
    */
   'attempt': (number);
   /**
-   * The manifest by what differs from one that the node has. Only for agents that say `Hello.manifest_deltas`.
+   * The manifest by what differs from one that the node has.
    */
   'delta': (_shoal_v1_ManifestDelta__Output | null);
   /**
-   * The whole manifest in fewer bytes. Only for agents that say `Hello.manifest_deltas` and `Hello.compressed_manifests`. If it can't be used, the
-   * agent sends a `FullOfferRequest`, as for a delta.
+   * The whole manifest in fewer bytes. If it can't be used, the agent sends a `FullOfferRequest`, as for a delta.
    */
   'compressed'?: (_shoal_v1_CompressedManifest__Output | null);
   /**
-   * Applied side by side. With parts, `attempt` and `revision` are the highest of theirs, and `gate` and `retry_failed` are only for agents
-   * without `Hello.applies_parts`.
+   * Applied side by side. With parts, `attempt` and `revision` are the highest of theirs, and `gate` and `retry_failed` aren't used.
    */
   'parts': (_shoal_v1_OfferPart__Output)[];
   '_compressed'?: "compressed";
