@@ -93,6 +93,11 @@ t.test('stalls, sizes and passwords are judged correctly', { skip: needs('python
   }
 });
 
+t.test('a replica reports that it is cut off', { skip: needs('patroni') }, async (t) => {
+  const { status, stderr } = python([join(root, 'test/integration/postgresql-monitor.py')], 'postgresql');
+  t.equal(status, 0, stderr);
+});
+
 t.test('Patroni chooses a synchronous replica in another site', { skip: needs('patroni') }, async (t) => {
   const { status, stderr } = python([join(root, 'test/integration/postgresql-sites.py')], 'postgresql');
   t.equal(status, 0, stderr);

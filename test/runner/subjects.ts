@@ -501,7 +501,7 @@ export const subjects: readonly Subject[] = [
     ],
     [lab('postgresql/postgresql-dumps. postgresql/postgresql-major-upgrade.'), integration('apps-control.')],
   ),
-  subject([blueprints('redis/'), ['blueprint-kit/']], [integration('redis-password.')]),
+  subject([blueprints('redis/'), ['blueprint-kit/']], [integration('redis-servers.')]),
   subject(
     [
       controller('observe/watch/ serve/status/host-'),

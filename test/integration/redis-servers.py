@@ -1,4 +1,4 @@
-"""The blueprint redis with real servers. Run by redis-password.test.ts."""
+"""The blueprint redis with real servers. Run by redis-servers.test.ts."""
 
 import unittest
 
@@ -6,6 +6,8 @@ from peer_nodes import HOSTNAME, Node, OnNodes, run
 
 
 class Server(Node):
+    failover_after = 30
+
     def __init__(self, root, name, address):
         super().__init__(root, name, address)
         home = self.root / "home"
@@ -19,9 +21,8 @@ class Server(Node):
             "healthPort": 8000,
             "peerPort": 8001,
         }
-        self.write(
-            "settings.json", names | ports | {"home": str(home), "maxMemory": "64mb", "failoverAfter": 30}
-        )
+        others = {"home": str(home), "maxMemory": "64mb", "failoverAfter": self.failover_after}
+        self.write("settings.json", names | ports | others)
         backups = {"backupDirectory": str(home), "backupsKept": 1, "restore": "ask"}
         self.write("current.json", {"maxLag": "30s", "backupEvery": "1d"} | backups)
         self.set_password("old")
@@ -37,14 +38,36 @@ class Server(Node):
         return all(run(*client, port, "auth", password).stdout == "OK\n" for port in ("6379", "26379"))
 
 
-class Passwords(OnNodes):
-    def test_the_primary_accepts_a_password_that_only_a_replica_has(self):
-        primary, replica = servers = [self.add(Server, name) for name in "ab"]
+class ImpatientServer(Server):
+    failover_after = 3
+
+
+class Servers(OnNodes):
+    def start_two(self, kind):
+        servers = [self.add(kind, name) for name in "ab"]
         for server in servers:
             self.announce(*servers)
             self.succeeds(server.command("join"))
             server.start()
             self.healthy(server)
+        return servers
+
+    def test_a_replica_that_is_cut_off_says_that_it_reaches_no_primary(self):
+        primary, replica = self.start_two(ImpatientServer)
+        cut = ["from", "all", "to", primary.address, "prohibit"]
+        # The rule for local addresses comes first by default.
+        for rule in (
+            ["add", "pref", "2", "lookup", "local"],
+            ["del", "pref", "0"],
+            ["add", "pref", "1", *cut],
+        ):
+            run("ip", "rule", *rule, check=True)
+        self.until(lambda: replica.health().startswith("503 this node reaches no primary: "))
+        run("ip", "rule", "del", "pref", "1", check=True)
+        self.healthy(primary, replica)
+
+    def test_the_primary_accepts_a_password_that_only_a_replica_has(self):
+        primary, replica = servers = self.start_two(Server)
         self.assertFalse(primary.admits("new"))
         replica.set_password("new")
         self.until(lambda: replica.health("/provided/new").startswith("200"))

@@ -3,10 +3,10 @@ import t from 'tap';
 import { nodesNeed, pythonOnNodes } from './python.js';
 
 t.test(
-  "Redis's password changes wherever the primary is",
+  "Redis's password changes wherever the primary is, and a replica reports that it is cut off",
   { skip: needs('redis-server', ...nodesNeed) },
   async (t) => {
-    const { status, stderr } = pythonOnNodes('redis-password.py', 'redis');
+    const { status, stderr } = pythonOnNodes('redis-servers.py', 'redis');
     t.equal(status, 0, stderr);
   },
 );
