@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../../docs/schemas/blueprint.schema.json
 name: app
-version: 1.2.0
+version: 1.3.0
 kind: application
 description: Runs your own program from a binary, an archive or a package, as a hardened systemd unit
 checks: checks.liquid
@@ -328,8 +328,6 @@ steps:
     path: "{{ release }}/files/{{ file }}"
     mode: "0755"
     when: format == 'binary'
-  # For agents before 0.4.0.
-  - { id: unzip, type: package, name: unzip, when: format == 'zip' }
   - id: download
     type: download
     upload: "{{ params.upload }}"

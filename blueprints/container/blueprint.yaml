@@ -1,5 +1,5 @@
 name: container
-version: 1.3.0
+version: 1.4.0
 kind: container-application
 description: Runs any image with podman
 
@@ -273,7 +273,7 @@ parameters:
   #include shared/backups/off-site-parameter.yaml
 
 variables:
-  listenAddress: "{{ node.listenAddress | default: node.address }}"
+  listenAddress: "{{ node.listenAddress }}"
   published: "{% if params.address == 'node' %}{{ listenAddress }}{% else %}{{ params.address }}{% endif %}"
   checked: "{% if published == '' or published == '0.0.0.0' %}127.0.0.1{% elsif published contains ':' %}[{{ published }}]{% else %}{{ published }}{% endif %}"
 

@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../../docs/schemas/blueprint.schema.json
 name: files
-version: 1.3.0
+version: 1.4.0
 kind: shared-folders
 description: Folders that are the same on all nodes, either from the spec or written on any node and replicated by Syncthing
 checks: checks.liquid

@@ -1,5 +1,5 @@
 name: haproxy
-version: 1.7.0
+version: 1.8.0
 kind: load-balancer
 description: HAProxy as load balancer for virtual hosts and TCP services; nodes and certificates change without a reload
 

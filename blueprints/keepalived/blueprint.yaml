@@ -70,7 +70,7 @@ parameters:
     description: TCP port of /health and /metrics on 127.0.0.1
 
 variables:
-  listenAddress: "{{ node.listenAddress | default: node.address }}"
+  listenAddress: "{{ node.listenAddress }}"
   unit: keepalived-{{ service.name }}
   config: /etc/shoal-keepalived/{{ service.name }}
   program: "{{ config }}/program"

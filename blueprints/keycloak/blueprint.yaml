@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../../docs/schemas/blueprint.schema.json
 name: keycloak
-version: 1.3.0
+version: 1.4.0
 kind: identity-server
 description: Keycloak 26 as a cluster behind a load balancer, with realms from the spec and rotating signing keys
 checks: checks.liquid

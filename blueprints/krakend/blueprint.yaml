@@ -1,5 +1,5 @@
 name: krakend
-version: 1.7.0
+version: 1.8.0
 kind: gateway
 description: KrakenD API gateway (Community Edition)
 
@@ -454,7 +454,7 @@ variables:
   # Proxies whose word about the client counts.
   trusted: "{{ params.configuration.extra_config.router.trusted_proxies | default: nil | concat: params.trustedProxies | concat: proxies | uniq | join: ' ' }}"
   environmentFile: "{{ service.directory }}/environment"
-  address: "{% if params.listenOn == 'node' %}{{ node.listenAddress | default: node.address }}{% endif %}"
+  address: "{% if params.listenOn == 'node' %}{{ node.listenAddress }}{% endif %}"
   listenIp: "{{ params.configuration.listen_ip | default: address }}"
   host: "{% if listenIp == '' or listenIp == '0.0.0.0' or listenIp == '::' %}127.0.0.1{% elsif listenIp contains ':' %}[{{ listenIp }}]{% else %}{{ listenIp }}{% endif %}"
   port: "{{ params.configuration.port | default: params.listenPort }}"

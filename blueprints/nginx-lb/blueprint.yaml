@@ -1,5 +1,5 @@
 name: nginx-lb
-version: 1.7.0
+version: 1.8.0
 kind: load-balancer
 description: nginx as load balancer for virtual hosts and TCP services
 

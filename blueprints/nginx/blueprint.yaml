@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../../docs/schemas/blueprint.schema.json
 name: nginx
-version: 1.7.0
+version: 1.8.0
 kind: gateway
 description: nginx as web server or reverse proxy
 

@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../../docs/schemas/blueprint.schema.json
 name: oauth2-proxy
-version: 1.2.0
+version: 1.3.0
 kind: login-proxy
 description: Logs users in by OpenID Connect, for the rule login of a load balancer
 checks: checks.liquid

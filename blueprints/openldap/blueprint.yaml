@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../../docs/schemas/blueprint.schema.json
 name: openldap
-version: 1.3.0
+version: 1.4.0
 kind: directory-server
 description: OpenLDAP servers that all take writes and replicate with each other, with TLS and backups
 checks: checks.liquid

@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../../docs/schemas/blueprint.schema.json
 name: postgresql
-version: 1.3.0
+version: 1.4.0
 kind: sql-database
 description: PostgreSQL with replicas, automatic failover and backups, by Patroni, etcd and pgBackRest
 checks: checks.liquid
@@ -195,7 +195,7 @@ variables:
   program: "{{ config }}/program"
   home: /var/lib/postgresql/shoal-{{ service.name }}
   host: "{% if node.address contains ':' %}[{{ node.address }}]{% else %}{{ node.address }}{% endif %}"
-  listenAddress: "{{ node.listenAddress | default: node.address }}"
+  listenAddress: "{{ node.listenAddress }}"
   listenHost: "{% if listenAddress contains ':' %}[{{ listenAddress }}]{% else %}{{ listenAddress }}{% endif %}"
   monitor: http://{{ listenHost }}:{{ params.healthPort }}
   backslash: \

@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../../docs/schemas/blueprint.schema.json
 name: redis
-version: 1.3.0
+version: 1.4.0
 kind: key-value-store
 description: Redis with replicas, failover by Sentinel, TLS and backups
 checks: checks.liquid

@@ -11,5 +11,5 @@ clientCaFiles: |-
   {{ params.sites | map: "clientCa" | compact | push: clientCaPath | uniq | join: "\n" | strip }}
 systemCa: "{% if facts.osFamily == 'redhat' %}/etc/pki/tls/certs/ca-bundle.crt{% else %}/etc/ssl/certs/ca-certificates.crt{% endif %}"
 compressedTypes: text/plain text/css text/csv text/javascript text/xml application/javascript application/json application/xml application/rss+xml application/atom+xml image/svg+xml
-# Empty if the agent can't be asked about releases, for example an older one.
+# Empty if the agent can't be asked about releases.
 releasedServices: "{% if service.releases %}{{ params.compiled.services | join: ' ' }}{% endif %}"

@@ -1,5 +1,5 @@
-// Released blueprints never change, so this file declares for them what they can't. Outside of recipes and adoption, no
-// other code knows a blueprint by its name.
+// Stored revisions hold released blueprints, which never change. This file declares for them what they can't. Outside of
+// recipes and adoption, no other code knows a blueprint by its name.
 
 import type { BlueprintKind } from './blueprint-kinds.js';
 
