@@ -9,6 +9,8 @@ import t from 'tap';
 import { processes, run, shoal, startDemo, temporaryDirectory } from '../../../demo.js';
 import { collector } from '../../cluster/engines.js';
 
+// The demo samples its access log, and sends it to an OpenTelemetry Collector, also without the controller.
+
 const network = await ownNetwork('127.124');
 const patient = { intervalMs: 1000, timeoutMs: 120_000 };
 const token = 'token-for-the-collector';

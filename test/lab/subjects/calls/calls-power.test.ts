@@ -4,6 +4,8 @@ import t, { type Test } from 'tap';
 import type { Host } from '../../machine/host.js';
 import { apply, cluster, stock, underLoad } from './chain.js';
 
+// Calls from KrakenD and nginx through two APIs, under 50 requests/s each: a power cut, with and without leases.
+
 const { lab, controller } = cluster;
 const [front, a, b] = cluster.nodes as [Host, Host, Host];
 

@@ -5,6 +5,8 @@ import type { Host } from '../../machine/host.js';
 import { api, apply, cluster, stock, underLoad } from './chain.js';
 import { checkCountedCalls } from './counted-calls.js';
 
+// Calls from KrakenD and nginx through two APIs, under 50 requests/s each: shares, releases, scaling and drains.
+
 const [front, a, b, c] = cluster.nodes as [Host, Host, Host, Host];
 
 async function losesNothing(t: Test, hosts: Host[], work: () => Promise<unknown>): Promise<LoadReport[]> {

@@ -11,6 +11,8 @@ import { createAdministrator } from '../../cluster/first-run.js';
 import { startLabLoad } from '../../cluster/load.js';
 import { ensurePostgresqlLayers } from '../../cluster/postgresql-layer.js';
 
+// The map in Chromium under traffic: a frozen backend, a stopped database, a power cut and a bad release.
+
 const program = readFileSync(
   join(import.meta.dirname, '../../../../lab/subjects/console/map-shop.py'),
   'utf8',

@@ -1,6 +1,8 @@
 import t, { type Test } from 'tap';
 import { startOneNode, webUnit } from './containers-one-node.js';
 
+// One container: crash loops, limits and ports that are in use.
+
 const { node, apply, applied, answer, shell, until } = await startOneNode(t);
 const good = { port: 8080, healthPath: '/healthz', environment: { TEXT: 'good' } };
 

@@ -4,6 +4,8 @@ import { buildImage } from './containers-images.js';
 import { ensureContainersLayers } from './containers-layer.js';
 import { startRegistry } from './containers-registry.js';
 
+// What the drain of a container waits for.
+
 const { installed } = await ensureContainersLayers();
 const cluster = await createCluster({ nodes: ['web'], containers: true, layers: { web: installed } });
 t.teardown(() => cluster.destroy());

@@ -5,6 +5,8 @@ import { buildImage, type ServiceAnswer } from './containers-images.js';
 import { ensureContainersLayers } from './containers-layer.js';
 import { startRegistry } from './containers-registry.js';
 
+// podman on the lab's hosts: archives, a registry, networks, limits and a power cut.
+
 const { installed } = await ensureContainersLayers();
 const lab = await createLab({ hosts: ['web'], layers: { web: installed }, containers: true });
 t.teardown(() => lab.destroy());

@@ -2,6 +2,8 @@ import { type ContainerMetric, containerMetric, type LatestSample } from '@shoal
 import t from 'tap';
 import { startOneNode } from './containers-one-node.js';
 
+// A container's metrics against a known load, through out-of-memory kills and restarts.
+
 const mebibyte = 2 ** 20;
 const slow = { timeoutMs: 120_000 };
 const { cluster, node, apply, answer } = await startOneNode(t);

@@ -7,6 +7,8 @@ import type { Host } from '../../machine/host.js';
 import { buildImage, type ImageOptions, type ServiceAnswer } from './containers-images.js';
 import { ensureContainersLayers } from './containers-layer.js';
 
+// An image archive on three hosts without any package source; damaged, foreign and huge archives.
+
 const name = 'registry.invalid/team/app:1.4';
 const spec = (nodes: string, image = name) => `cluster: shoal
 services:

@@ -1,6 +1,8 @@
 import { figuresText, playHistories } from '@shoal/controller/testing/placement-simulation';
 import t from 'tap';
 
+// 10,000 simulated histories of placements.
+
 const seeds = 10_000;
 
 t.test('10,000 seeded histories: constraints hold, no needless moves, reasons match', async (t) => {

@@ -1,6 +1,8 @@
 import t from 'tap';
 import { startOneNode } from './containers-one-node.js';
 
+// A container's closed ports, through reboots and new load balancers.
+
 t.setTimeout(600_000);
 
 t.test("reachableFrom also closes a container's published port", async (t) => {

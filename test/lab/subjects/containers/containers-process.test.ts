@@ -3,6 +3,8 @@ import t from 'tap';
 import { run } from '../../machine/command.js';
 import { startOneNode, webUnit } from './containers-one-node.js';
 
+// One container: secrets, logs, reloads, a power cut and random arguments.
+
 const { cluster, node, apply, applied, answer, shell, until } = await startOneNode(t);
 const inside = (command: string) => shell(`podman exec shoal-web busybox sh -c '${command}'`);
 const logs = async (source: string) =>

@@ -8,6 +8,8 @@ import { buildImage, type ServiceAnswer, type TestImage } from './containers-ima
 import { ensureContainersLayers } from './containers-layer.js';
 import { startRegistry } from './containers-registry.js';
 
+// Pulls from a registry: a wrong password, a full disk, cut and hanging downloads; the cleanup of old images.
+
 const long = { timeoutMs: 120_000 };
 const { installed } = await ensureContainersLayers();
 const cluster = await createCluster({

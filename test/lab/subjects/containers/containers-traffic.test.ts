@@ -7,6 +7,7 @@ import { ensureContainersLayers } from './containers-layer.js';
 import { startRegistry } from './containers-registry.js';
 
 // One service on two nodes behind HAProxy, first as a unit and then as a container, under constant load.
+// SHOAL_LAB_RATE sets the requests per second.
 
 const requestsPerSecond = Number(process.env['SHOAL_LAB_RATE'] ?? 200);
 const { installed, bare } = await ensureContainersLayers();

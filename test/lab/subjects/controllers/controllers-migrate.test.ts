@@ -10,6 +10,8 @@ import { differences, type Reads, readEverything } from '../../cluster/api-reads
 import { LoopbackHost } from '../../cluster/loopback-host.js';
 import { procedure } from '../../cluster/procedure.js';
 
+// A controller moves its data to real etcd, and back.
+
 const released = join(import.meta.dirname, '../../../../integration/released/096d33e/controller.tar.gz');
 /** The quarter of an hour in which the released data was made. */
 const then = { since: '1797732300000', until: '1797733200000' };

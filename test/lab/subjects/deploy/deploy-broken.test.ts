@@ -4,6 +4,7 @@ import { ensureRepositoryLayer } from '../../machine/repository-layer.js';
 import { shopProgram, visitorsProgram } from './broken-shop.js';
 
 // Releases that are healthy, but of no use to visitors: gunicorn on two hosts, behind a load balancer that ends TLS.
+// SHOAL_LAB_BALANCER chooses the balancer.
 
 const balancer = process.env['SHOAL_LAB_BALANCER'] ?? 'haproxy';
 const layer = await ensureRepositoryLayer('gunicorn', ['gunicorn']);

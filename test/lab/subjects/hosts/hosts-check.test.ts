@@ -5,6 +5,8 @@ import { procedure } from '../../cluster/procedure.js';
 import type { Host } from '../../machine/host.js';
 import { createOperator, enableSsh, trustHosts } from '../../machine/ssh.js';
 
+// Hosts are checked over real SSH.
+
 const names = ['web-4', 'web-5', 'web-6'];
 const identityFile = '/var/lib/shoal/agent/identity.json';
 let cluster: Cluster;

@@ -10,6 +10,8 @@ import { createAdministrator } from '../../cluster/first-run.js';
 import type { Host } from '../../machine/host.js';
 import { createOperator, enableSsh, fingerprintOf } from '../../machine/ssh.js';
 
+// Hosts are added from a browser.
+
 const names = Array.from({ length: Number(process.env['SHOAL_LAB_NODES'] ?? 10) }, (_, n) => `web-${n + 1}`);
 const sudoPassword = 'nine sprats, one "net"';
 const spec = `cluster: shoal

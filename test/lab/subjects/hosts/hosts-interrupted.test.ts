@@ -3,6 +3,8 @@ import t from 'tap';
 import { createCluster } from '../../cluster/cluster.js';
 import { createOperator, enableSsh, trustHosts } from '../../machine/ssh.js';
 
+// Adding hosts over real SSH is interrupted.
+
 const cluster = await createCluster({ nodes: [], spares: ['web', 'bare'], license: null });
 t.teardown(() => cluster.destroy());
 const { lab, controller } = cluster;

@@ -5,6 +5,8 @@ import { describeLoad, startLabLoad } from '../../cluster/load.js';
 import { procedure } from '../../cluster/procedure.js';
 import type { Host } from '../../machine/host.js';
 
+// Nodes are renamed and readdressed under load.
+
 const spec = `cluster: shoal
 ${procedure('Turn it on', {}, 'guides/hosts-file.md')('hostsFile')}
 rollout: { strategy: all-at-once, gate: { observe: 0s } }

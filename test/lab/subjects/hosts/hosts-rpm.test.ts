@@ -5,6 +5,8 @@ import { procedure } from '../../cluster/procedure.js';
 import { ensureRpmLayer, makeRpms } from '../../cluster/rpm-layer.js';
 import { createOperator, enableSsh, trustHosts } from '../../machine/ssh.js';
 
+// Hosts with dnf are added over real SSH.
+
 const rpms = t.testdir();
 await makeRpms(rpms, ['shoal', 'shoal-agent', 'shoal-controller']);
 const cluster = await createCluster({

@@ -6,6 +6,8 @@ import { addProbe, probePort, probeSpec } from '../../cluster/probe-service.js';
 import { startTraffic } from '../../cluster/traffic.js';
 import type { Host } from '../../machine/host.js';
 
+// Five hosts are split three to two for three minutes. Afterwards they form one cluster again, without anyone's help.
+
 /**
  * Long enough for the protocol to forget the nodes on the other side, so that only the search for lost peers
  * can find them.

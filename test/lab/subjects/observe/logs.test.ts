@@ -14,6 +14,8 @@ import {
 import type { Host } from '../../machine/host.js';
 import { keepControllerDown, killController, startController } from '../../machine/outage.js';
 
+// 500 lines a second and node, through outages, restarts and rotation. Each line arrives once.
+
 const rate = 500;
 let cluster: Cluster;
 let session: ConsoleSession;

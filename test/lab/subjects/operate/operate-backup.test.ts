@@ -4,6 +4,8 @@ import { createCluster } from '../../cluster/cluster.js';
 import { procedure } from '../../cluster/procedure.js';
 import { installShoal } from '../../cluster/shoal.js';
 
+// Backups, with the guide's own commands.
+
 const cluster = await createCluster({ nodes: ['node1'] });
 const { lab, controller } = cluster;
 t.teardown(() => cluster.destroy());

@@ -17,6 +17,8 @@ import type { Host } from '../../machine/host.js';
 import { killController } from '../../machine/outage.js';
 import { type SmallDisk, useSmallDisk } from '../../machine/small-disk.js';
 
+// Full disks.
+
 const commands = procedure('A full disk', {}, 'guides/full-disk.md');
 const startedAt = Date.now();
 let cluster: Cluster;

@@ -7,6 +7,9 @@ import t from 'tap';
 import { shoal, startDemo, temporaryDirectory } from '../../../demo.js';
 import { collector, type Engine, prometheus, type Samples, victoriaMetrics } from '../../cluster/engines.js';
 
+// The demo exports to an OpenTelemetry Collector, VictoriaMetrics and Prometheus, which are down for five minutes. It
+// runs on loopback.
+
 const outageMs = Number(process.env['SHOAL_LAB_OUTAGE'] ?? 300) * 1000;
 const intervalMs = 5000;
 const network = await ownNetwork('127.124');

@@ -3,6 +3,8 @@ import t from 'tap';
 import { type Cluster, createCluster } from '../../cluster/cluster.js';
 import type { Host } from '../../machine/host.js';
 
+// A second network card, and NAT.
+
 let cluster: Cluster;
 let node1: Host;
 let node2: Host;

@@ -6,6 +6,8 @@ import { procedure } from '../../cluster/procedure.js';
 import { installShoal } from '../../cluster/shoal.js';
 import type { Host } from '../../machine/host.js';
 
+// Logins behind nginx and HAProxy.
+
 const cluster = await createCluster({ nodes: ['node1'], spares: ['laptop1', 'laptop2'] });
 t.teardown(async () => {
   if (!t.passing()) process.stderr.write(await cluster.journals());

@@ -4,6 +4,9 @@ import { createCluster } from '../../cluster/cluster.js';
 import { ensurePostgresqlLayers } from '../../cluster/postgresql-layer.js';
 import { startTraffic } from '../../cluster/traffic.js';
 
+// New passwords and databases with the primary on the last node; a rotation under traffic; rollbacks; a switchover in
+// the middle.
+
 t.setTimeout(900_000);
 const layer = await ensurePostgresqlLayers();
 const layers = { n1: layer, n2: layer, n3: layer, n4: layer };

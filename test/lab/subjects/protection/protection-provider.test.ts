@@ -7,6 +7,8 @@ import { startWebServer } from '@shoal/controller/testing/servers';
 import t from 'tap';
 import { type Outcome, shoal, startDemo, temporaryDirectory } from '../../../demo.js';
 
+// Under-attack mode, with a stand-in for Cloudflare.
+
 const network = await ownNetwork('127.169');
 const zone = '0123456789abcdef'.repeat(2);
 

@@ -7,6 +7,8 @@ import { startTraffic, type TrafficResult } from '../../cluster/traffic.js';
 import type { Host } from '../../machine/host.js';
 import { keepControllerDown, killController, startController } from '../../machine/outage.js';
 
+// Applied, changed and refused configurations; a killed controller, a power cut, broken links and a cluster in two
+// halves.
 // All tests use the same cluster, in this order.
 let cluster: Cluster;
 let session: ConsoleSession;

@@ -5,6 +5,7 @@ import { addProbe, type ProbeParameters, probePort, probeSpec } from '../../clus
 import { installShoal } from '../../cluster/shoal.js';
 import type { Host } from '../../machine/host.js';
 
+// An agent killed in a step, a service that stays unhealthy, purging, and foreign tokens and identities.
 // All tests use the same cluster, in this order.
 let cluster: Cluster;
 

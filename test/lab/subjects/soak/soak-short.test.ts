@@ -5,6 +5,8 @@ import { actions } from './actions.js';
 import { formatRound, parseSchedule } from './schedule.js';
 import { Soak } from './soak.js';
 
+// Ten minutes of the soak test, which README.md in this folder describes.
+
 t.setTimeout(1_800_000);
 const schedule = readFileSync(
   join(import.meta.dirname, '../../../../lab/subjects/soak/ci-schedule.txt'),

@@ -3,4 +3,6 @@ import { ensureCloudLayers } from '../../machine/cloud-layer.js';
 import { casePackages, groups } from './blueprint-cases.js';
 import { testBlueprints } from './each-blueprint.js';
 
+// The blueprints for data on a cloud image: applied, changed and rebooted, or refused by the plan.
+
 await testBlueprints(t, { layers: () => ensureCloudLayers(casePackages) }, groups.data);

@@ -3,6 +3,9 @@ import t from 'tap';
 import { groups } from './blueprint-cases.js';
 import { assertRefused, testBlueprints } from './each-blueprint.js';
 
+// Each built-in blueprint except KrakenD's on Debian 13: applied, changed and rebooted, with a client's answer after
+// each.
+
 process.env['SHOAL_LAB_SUITE'] = 'trixie';
 const { cluster, tried } = await testBlueprints(t, {}, ...Object.values(groups));
 

@@ -3,6 +3,8 @@ import { groups } from './blueprint-cases.js';
 import { assertRefused, testBlueprints } from './each-blueprint.js';
 import { oldestHost } from './oldest-host.js';
 
+// The blueprints for the edge on the oldest supported system: applied, changed and rebooted, or refused by the plan.
+
 const { cluster } = await testBlueprints(t, oldestHost, groups.edge);
 
 t.test('a plan refuses PROXY headers for TCP, whose sender this nginx cannot check', async (t) => {

@@ -4,6 +4,8 @@ import { RestClient } from '../../cluster/rest-client.js';
 import { runCases, services, setUp } from './cases.js';
 import { createToken, program, Scene } from './scene.js';
 
+// One service is released by the API, beside another's deploy, canary, new secret, refused version and watch.
+
 t.setTimeout(1_200_000);
 t.test('teams release by the API, each with a token for its service', async (t) => {
   const scene = await Scene.create(t, Object.keys(services));

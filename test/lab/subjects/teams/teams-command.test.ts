@@ -4,6 +4,8 @@ import t from 'tap';
 import { runCases, services, setUp } from './cases.js';
 import { createToken, Scene } from './scene.js';
 
+// One service is released by command, beside another's deploy, canary, new secret, refused version and watch.
+
 t.setTimeout(1_200_000);
 t.test("teams release by command; only shop's has a scope", async (t) => {
   const scene = await Scene.create(t, Object.keys(services));

@@ -6,6 +6,8 @@ import { ensureGitLayers, settled, startGitServer } from '../git/git-server.js';
 import { runCases, services, settings, setUp } from './cases.js';
 import { Scene } from './scene.js';
 
+// One service is released through Git, beside another's deploy, canary, new secret, refused version and watch.
+
 t.setTimeout(1_200_000);
 t.test('teams release by commits to one branch', async (t) => {
   const layer = await ensureGitLayers();

@@ -17,6 +17,7 @@ import type { StreamOptions } from '../edge-streams-program.js';
 
 // Ten sites on a pair of haproxy, then on a pair of nginx-lb. Each route is changed once, under load. The
 // identity server is a stand-in: it answers 401 when a session reaches the wrong node.
+// SHOAL_LAB_RATE sets the requests per second.
 
 const requestsPerSecond = Number(process.env['SHOAL_LAB_RATE'] ?? 500);
 

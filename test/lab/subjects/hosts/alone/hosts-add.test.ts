@@ -5,6 +5,8 @@ import { createCluster } from '../../../cluster/cluster.js';
 import { procedure } from '../../../cluster/procedure.js';
 import { createOperator, enableSsh, trustHosts } from '../../../machine/ssh.js';
 
+// Hosts are added over real SSH.
+
 const count = Number(process.env['SHOAL_LAB_NODES'] ?? 10);
 const named = (prefix: string): string[] => Array.from({ length: count }, (_, n) => `${prefix}-${n + 1}`);
 const spec = `cluster: shoal

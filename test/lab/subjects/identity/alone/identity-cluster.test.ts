@@ -7,6 +7,7 @@ import { keycloakFiles } from '../../../cluster/keycloak.js';
 import type { Host } from '../../../machine/host.js';
 
 // examples/identity-cluster on three bare hosts, with people logging in all the time.
+// SHOAL_LAB_RATE sets the logins per second, and SHOAL_LAB_ROTATIONS the number of key rotations.
 
 t.setTimeout(3_600_000);
 const perSecond = Number(process.env['SHOAL_LAB_RATE'] ?? 3);

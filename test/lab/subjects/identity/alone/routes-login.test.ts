@@ -14,6 +14,9 @@ import {
   startScene,
 } from './routes-login-scene.js';
 
+// A login on haproxy and nginx-lb in Chromium: groups, a directory, large sessions, another provider, an unreachable
+// Keycloak and a power cut.
+
 const origins = (host: string) => Object.values(ports).map((port) => `https://${host}${port}`);
 const wikis = origins('wiki.example');
 const slow = { timeoutMs: 900_000 };

@@ -16,6 +16,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { storedNumbers } from '@shoal/controller/testing/log-writer';
 import t from 'tap';
 
+// The log storage on an ext4 that loses all unsynced data 50 times.
 // It runs alone: a host that starts meanwhile would copy the mount, and keep the stopped file system alive.
 const cuts = 50;
 const work = mkdtempSync(join(tmpdir(), 'shoal-power-cut-'));

@@ -12,6 +12,7 @@ import { ensureProtectionLayers } from '../protection-layer.js';
 
 // 20 clients flood two balancers, next to 50 honest clients. The application serves 1,000 requests/s, lets 500
 // wait, and answers 503 to the rest.
+// SHOAL_LAB_RATE sets the flood's requests per second.
 
 const floodRate = Number(process.env['SHOAL_LAB_RATE'] ?? 5000);
 const phaseMs = 10_000;
