@@ -1,8 +1,8 @@
 import { execFile } from 'node:child_process';
-import { readFile } from 'node:fs/promises';
+import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { gunzipSync } from 'node:zlib';
+import type { startAgent } from '@shoal/agent';
 import { createLogger, type Logger } from '@shoal/common';
 import { ownNetwork } from '@shoal/common/testing/own-network';
 import { type RunningController, startController } from '@shoal/controller';
@@ -11,7 +11,7 @@ import type { Test } from 'tap';
 import { temporaryDirectory } from '../demo.js';
 import { root } from '../runner/repository.js';
 
-// What earlier releases stored and offered. Files in released/COMMIT/ are as that release made them, and are
+// What earlier releases stored. Files in released/COMMIT/ are as that release made them, and are
 // never changed.
 
 /** The data of each has the admin ann, three nodes and revisions, and a service with an uploaded blueprint. */
@@ -21,7 +21,6 @@ export const releases = [
     cluster: 'demo',
     site: 'demo',
     commit: '096d33e',
-    openApi: 'openapi.json',
     author: 'admin',
     note: 'params: { text: { secret: note-text } }',
     secretVersion: 'f035e11dfe156682',
@@ -31,7 +30,6 @@ export const releases = [
     cluster: 'demo',
     site: 'demo',
     commit: 'ef3ba15e',
-    openApi: 'openapi.json.gz',
     author: 'ann',
     note: 'params: { text: { secret: note-text },',
     secretVersion: '8f031fddbe46235a',
@@ -43,7 +41,6 @@ export const releases = [
     version: '0.2.0',
     cluster: 'shoal',
     site: 'default',
-    openApi: 'openapi.json.gz',
     author: 'git:main',
     note: 'text: {secret: note-text}',
     secretVersion: 'e01579e128fb0784',
@@ -54,49 +51,55 @@ export const releases = [
     version: '0.3.0',
     cluster: 'shoal',
     site: 'default',
-    openApi: 'openapi.json.gz',
     author: 'admin',
     note: 'params: { text: { secret: note-text } }',
     secretVersion: '873e4f7149a1cb1b',
     stoppedAt: 1798911083349,
   },
+  {
+    commit: 'bc860c9f',
+    version: '0.4.0',
+    cluster: 'shoal',
+    site: 'default',
+    author: 'admin',
+    note: 'params: { text: { secret: note-text } }',
+    secretVersion: 'dfef58c020b0e0bd',
+    stoppedAt: 1799162767281,
+  },
 ] as const;
-type Release = (typeof releases)[number];
+export type Release = (typeof releases)[number];
 
 export const network: string = await ownNetwork('127.62');
 export const logger: Logger = createLogger({ name: 'test', level: 'silent' });
 const password = 'correct horse battery';
 
-const fileOf = ({ commit }: Release, name: string): string =>
-  join(root, 'test/integration/released', commit, name);
-
-export async function textOf(release: Release, name: string): Promise<string> {
-  const content = await readFile(fileOf(release, name));
-  return String(name.endsWith('.gz') ? gunzipSync(content) : content);
-}
-
-export const linesOf = async (release: Release, name: string): Promise<string[]> =>
-  (await textOf(release, name)).trim().split('\n');
-
 export const clockOf = (release: Release): (() => number) =>
   'stoppedAt' in release ? () => release.stoppedAt + Math.round(performance.now()) : Date.now;
 
+/** Returns the folder into which it has extracted one of a release's archives. */
+export async function extracted(t: Test, { commit }: Release, archive: string): Promise<string> {
+  const directory = await temporaryDirectory(t);
+  const file = join(root, 'test/integration/released', commit, archive);
+  await promisify(execFile)('tar', ['-xzf', file, '-C', directory]);
+  return directory;
+}
+
+/** The addresses of lab hosts may be somebody else's here, so the gossip gets our own. */
+export async function moveToOwnNetwork(dataDir: string): Promise<void> {
+  const store = open({ path: join(dataDir, 'store'), maxDbs: 4 });
+  const data = store.openDB<Buffer>({ name: 'data', encoding: 'binary', keyEncoding: 'binary' });
+  for (const { key, value } of [...data.getRange()]) {
+    const text = value.toString('latin1');
+    const moved = text.replaceAll(/10\.99\.\d+(?=\.\d+:9896)/g, network);
+    if (moved !== text) data.putSync(key, Buffer.from(moved, 'latin1'));
+  }
+  await store.close();
+}
+
 /** Returns the data directory that a release left. */
 export async function unpacked(t: Test, release: Release, archive = 'controller.tar.gz'): Promise<string> {
-  const directory = await temporaryDirectory(t);
-  await promisify(execFile)('tar', ['-xzf', fileOf(release, archive), '-C', directory]);
-  const dataDir = join(directory, 'controller');
-  // This data is from lab hosts. Their addresses may be somebody else's here, so the gossip gets our own.
-  if (release.commit === 'bb5e8e59') {
-    const store = open({ path: join(dataDir, 'store'), maxDbs: 4 });
-    const data = store.openDB<Buffer>({ name: 'data', encoding: 'binary', keyEncoding: 'binary' });
-    for (const { key, value } of [...data.getRange()]) {
-      const text = value.toString('latin1');
-      const moved = text.replaceAll(/10\.99\.136(?=\.\d+:9896)/g, network);
-      if (moved !== text) data.putSync(key, Buffer.from(moved, 'latin1'));
-    }
-    await store.close();
-  }
+  const dataDir = join(await extracted(t, release, archive), 'controller');
+  await moveToOwnNetwork(dataDir);
   return dataDir;
 }
 
@@ -127,6 +130,34 @@ export async function opened(
   });
   t.teardown(() => controller.stop());
   return controller;
+}
+
+/** Starts an agent on the files that `node-NUMBER` left in this folder. */
+export async function resumeAgent(
+  t: Test,
+  { addresses }: RunningController,
+  folder: string,
+  number: number,
+  start: (...sources: Parameters<typeof startAgent>) => Promise<{ stop(): Promise<void> }>,
+): Promise<void> {
+  const [name, host] = [`node-${number}`, `${network}.1${number}`];
+  const file = join(folder, name, 'identity.json');
+  const identity = JSON.parse(await readFile(file, 'utf8'));
+  await writeFile(file, JSON.stringify({ ...identity, gossipSeeds: [], controller: undefined }));
+  const agent = await start({
+    env: {},
+    flags: {
+      'node.name': name,
+      'node.site': identity.site,
+      dataDir: join(folder, name),
+      'cluster.controller': addresses.grpc,
+      'gossip.listen': `${host}:9896`,
+      'metrics.listen': `${host}:9899`,
+      supervisor: 'process',
+      'log.level': 'silent',
+    },
+  });
+  t.teardown(() => agent.stop());
 }
 
 export interface RestClient {

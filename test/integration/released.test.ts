@@ -1,36 +1,18 @@
 import { readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { createProgram } from '@shoal/cli';
-import { sha256 } from '@shoal/common';
-import { until } from '@shoal/common/testing/until';
+import { type StatusView, sha256 } from '@shoal/common';
 import { allLines, filesIn, openLogs } from '@shoal/controller/testing/logs';
-import { Gossip, Keyring } from '@shoal/gossip';
 import { open } from 'lmdb';
 import { TOTP } from 'otpauth';
 import t from 'tap';
-import { Agents } from '../agents.js';
-import { controllerFor } from '../controller.js';
-import { temporaryDirectory } from '../demo.js';
-import { root } from '../runner/repository.js';
-import { type ApiDocument, apiLines, type Schema, schemaLines } from './api-lines.js';
-import {
-  clientOf,
-  clockOf,
-  linesOf,
-  logger,
-  network,
-  opened,
-  releases,
-  textOf,
-  unpacked,
-} from './released-data.js';
+import { checkContents, checkSpecApplies } from './released-contents.js';
+import { clientOf, clockOf, opened, releases, unpacked } from './released-data.js';
 
-const [first, second, third, fourth] = releases;
+// This version opens the data directory of each release.
+
+const [first, second, third, fourth, fifth] = releases;
 const apiToken =
   'shoal_api_J3_qNR9eqGfai3N7TQclYv9atEM7eVZqjChaoHgh1mpK-U_ngnHeeRhCXNu0AZ_XKDvpbe1JZTHMEuLPqutQvtFKWPGAUOJmnPRjabAT2Y8';
-
-const missing = (from: Iterable<string>, present: ReadonlySet<string>): string[] =>
-  [...from].filter((line) => !present.has(line));
 
 /** Everything in the store of a data directory, or of a copy, read without the controller's code. */
 async function entriesIn(directory: string): Promise<string[]> {
@@ -69,28 +51,8 @@ t.test('released log lines are found by words and fields, also after they were p
   );
 });
 
-t.test('every command and flag still exists', async (t) => {
-  const present = new Set<string>();
-  const add = (command: ReturnType<typeof createProgram>, path: string): void => {
-    present.add(path);
-    for (const argument of command.registeredArguments) {
-      const name = argument.name();
-      present.add(`${path} ${argument.required ? `<${name}>` : `[${name}]`}`);
-    }
-    for (const alias of command.aliases()) present.add(`${path} (${alias})`);
-    for (const { flags } of command.options) present.add(`${path} ${flags}`);
-    for (const one of command.commands) add(one, `${path} ${one.name()}`);
-  };
-  add(createProgram(), 'shoal');
-  for (const release of releases) {
-    const known = await linesOf(release, 'commands.txt');
-    t.ok(known.length > 200);
-    t.same(missing(known, present), [], release.commit);
-  }
-});
-
 for (const release of releases) {
-  t.test(`${release.commit}: data is copied and opens; the API has all its fields`, async (t) => {
+  t.test(`${release.commit}: its data is copied, opens whole, and its spec applies`, async (t) => {
     const dataDir = await unpacked(t, release);
     const stored = await entriesIn(dataDir);
     const controller = await opened(t, release, dataDir);
@@ -103,58 +65,19 @@ for (const release of releases) {
       'the copy is from before the first write',
     );
 
-    const { get, post, logIn } = clientOf(controller);
-    t.equal(await logIn('ann'), 200, 'the user logs in');
-    const { revisions } = await get<{ revisions: unknown[] }>('/revisions');
-    t.match(revisions, [
-      { number: 3, reason: 'third', author: release.author, status: 'active' },
-      { number: 2, reason: 'second', status: 'superseded' },
-      { number: 1, reason: 'demo', status: 'superseded' },
-    ]);
-    const { spec } = await get<{ spec: string }>('/revision?number=3');
-    t.match(spec, release.note);
-    const { blueprints } = await get<{ blueprints: { name: string; version: string }[] }>('/blueprints');
-    t.ok(blueprints.some(({ name, version }) => name === 'note' && version === '1.2.3'));
-    const note = { name: 'note-text', version: release.secretVersion };
-    const { secrets } = await get<{ secrets: unknown[] }>('/secrets');
-    t.match(secrets.at(-1), note);
-    t.match(await get('/nodes/node-2'), { site: release.site, drainAsked: ['*'], running: { revision: 3 } });
-    const logs = await get<unknown>('/logs?node=node-3&limit=100');
-    t.match(JSON.stringify(logs), /curl/);
-    // This includes decrypting the secret.
-    t.match(await post('/spec/plan', { spec }), { nodes: [{}, {}, {}] });
+    const client = await checkContents(t, release, controller);
+    const { get, post } = client;
+    t.match(JSON.stringify(await get('/logs?node=node-3&limit=100')), /curl/);
+    await checkSpecApplies(t, client);
 
     const empty = `cluster: ${release.cluster}\nservices: {}\n`;
     const removed = await post('/spec/apply', { spec: empty });
     if (release === first)
-      t.match(removed, { revision: 4, warnings: [/removes the service/] }, 'pipelines need no confirmation');
+      t.match(removed, { revision: 5, warnings: [/removes the service/] }, 'pipelines need no confirmation');
     else {
       t.match(removed, { error: { reason: 'apply-unconfirmed' } }, 'pipelines must confirm a removal');
-      t.match(await post('/spec/apply', { spec: empty, confirmed: true }), { revision: 4 });
+      t.match(await post('/spec/apply', { spec: empty, confirmed: true }), { revision: 5 });
     }
-
-    const document = await get<ApiDocument>('/openapi.json');
-    const before = apiLines(JSON.parse(await textOf(release, release.openApi)) as ApiDocument);
-    const now = apiLines(document);
-    t.ok(before.accepted.size > 100 && before.answered.size > 300);
-    t.same(missing(before.accepted, now.accepted), [], 'it still accepts the same input');
-    t.same(missing(before.answered, now.answered), [], 'it still returns the same fields');
-    const known = [...now.demanded].filter((line) =>
-      before.accepted.has(line.split(' ').slice(0, 2).join(' ')),
-    );
-    // A new object may require its own fields, as long as it isn't required itself.
-    const isInNewObject = (line: string): boolean => {
-      const parent = line.slice(0, line.lastIndexOf('.'));
-      return / \.\w+$/.test(parent) && ![...before.accepted].some((one) => one.startsWith(parent));
-    };
-    t.same(
-      missing(
-        known.filter((line) => !isInNewObject(line)),
-        before.demanded,
-      ),
-      [],
-      'it requires no additional input',
-    );
   });
 }
 
@@ -280,46 +203,22 @@ t.test('bb5e8e59: logs in blocks are whole, in a pack and in an open segment', a
   for (const number of [7, 2600]) t.strictSame(await found(sha256(String(number))), [lineOf(number)]);
 });
 
-t.test('every metric still exists, with its type', async (t) => {
-  const directory = await temporaryDirectory(t);
-  const { addresses, parts } = await controllerFor(t, { directory, network, logger });
-  const { token } = await parts.tokens.create({ ttlMs: 600_000, uses: 1, createdBy: 'ann' });
-  await new Agents(t, { directory, network, controller: addresses.grpc }).start(1, token);
-  const bearer = (await readFile(join(directory, 'controller/metrics-token'), 'utf8')).trim();
-  const pageOf = async (address: string): Promise<string> =>
-    (await fetch(`http://${address}/metrics`, { headers: { authorization: `Bearer ${bearer}` } })).text();
-  const agent = `${network}.11:9899`;
-  await until('the agent to gossip', async () => /^\w+_members_alive 2/m.test(await pageOf(agent)), {
-    intervalMs: 200,
+t.test('bc860c9f: its pins and the state of its off-site backups are still there', async (t) => {
+  const { get, logIn } = clientOf(await opened(t, fifth));
+  await logIn('ann');
+  const { backup, dataBackups, notices } = await get<StatusView>('/status');
+  t.hasStrict(backup, {
+    destination: 'https://127.63.0.1:8443/backups/controller',
+    lastGoodAt: 1799162734908,
+    leftHostAt: 1799162734908,
   });
-  const pages = `${await pageOf(agent)}\n${await pageOf(addresses.http)}`;
-  const present = new Set(pages.match(/(?<=^# TYPE ).*/gm));
-  for (const release of releases.slice(1))
-    t.same(missing(await linesOf(release, 'metrics.txt'), present), [], release.commit);
-});
-
-t.test('configuration files still have all their keys', async (t) => {
-  for (const release of releases.slice(1)) {
-    const schemas: Record<string, Schema> = JSON.parse(await textOf(release, 'schemas.json.gz'));
-    t.equal(Object.keys(schemas).length, 4);
-    for (const [name, schema] of Object.entries(schemas)) {
-      const before = schemaLines(name, schema);
-      const now = JSON.parse(await readFile(join(root, 'docs/schemas', name), 'utf8'));
-      t.ok(before.size > 20);
-      t.same(missing(before, schemaLines(name, now)), [], `${release.commit} ${name}`);
-    }
-  }
-});
-
-t.test('@shoal/gossip still has all its exports, also types and methods', async (t) => {
-  const present = new Set<string>();
-  for (const entry of ['@shoal/gossip', '@shoal/gossip/sim']) {
-    const declared = await readFile(new URL(import.meta.resolve(entry).replace(/js$/, 'd.ts')), 'utf8');
-    for (const [name] of declared.matchAll(/\w+(?=,| \})/g)) present.add(`${entry} type ${name}`);
-    for (const name of Object.keys(await import(entry))) present.add(`${entry} value ${name}`);
-  }
-  for (const { name, prototype } of [Gossip, Keyring])
-    for (const member of Object.getOwnPropertyNames(prototype)) present.add(`${name}.${member}`);
-  for (const release of releases.slice(1))
-    t.same(missing(await linesOf(release, 'exports.txt'), present), [], release.commit);
+  t.hasStrict(dataBackups, [
+    { service: 'shop', state: 'ok', leftHostAt: 1799162717000 },
+    { service: 'blog', state: 'unmanaged' },
+  ]);
+  t.match(
+    notices.filter(({ code }) => code === 'blueprint-faulty'),
+    [{ subject: { name: 'blog-edge' }, text: 'haproxy@1.4.0' }],
+  );
+  t.match(await get('/services/blog'), { blueprint: 'app@1.1.0' });
 });
