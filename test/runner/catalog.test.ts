@@ -1,14 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import t from 'tap';
-import {
-  catalog,
-  compiledPath,
-  filesNamed,
-  formatDurations,
-  parseDurations,
-  parseFormerPaths,
-} from './catalog.js';
+import { catalog, compiledPath, filesNamed, formatDurations, groups, parseDurations } from './catalog.js';
 import { root, sourceFiles } from './repository.js';
 
 const listed = [
@@ -41,15 +34,9 @@ t.test('files are found by a word in their name, or by a part of their path', as
   t.equal(compiledPath(listed[0].path), 'packages/agent/dist/lease/clock.test.js');
 });
 
-t.test('former names and folders select the renamed files', async (t) => {
-  const former = parseFormerPaths(readFileSync(join(root, 'test/former-paths.txt'), 'utf8'));
+t.test("a group's word selects the files of all its parts", async (t) => {
   const files = catalog(sourceFiles(), []);
-  for (const [name, path] of former)
-    t.match(filesNamed(files, [path], former), { length: 1, 0: { path: `/${name}.test.ts` } }, path);
-  t.strictSame(
-    filesNamed(files, ['safety-redis'], former).map(({ path }) => path),
-    ['test/lab/subjects/redis/redis-versions.test.ts'],
-  );
+  for (const [word, parts] of groups) t.strictSame(filesNamed(files, [word]), filesNamed(files, parts), word);
 });
 
 t.test('a new duration leaves the timeout as it is', async (t) => {

@@ -56,29 +56,25 @@ export function compiledPath(source: string): string {
   return source.replace(/^(test|bench)\/|^(packages\/[^/]+)\/src\//, '$1$2/dist/').replace(/\.ts$/, '.js');
 }
 
-/** The former paths of renamed files by their names, from the text of `test/former-paths.txt`. */
-export function parseFormerPaths(text: string): Map<string, string> {
-  return new Map([...text.matchAll(/^([\w-]+) (\S+)$/gm)].map(([, name = '', path = '']) => [name, path]));
-}
+/** Words that stand for several files in different places. `test:lab` also runs those that need no hosts. */
+export const groups: ReadonlyMap<string, readonly string[]> = new Map([
+  ['retire', ['test/lab/subjects/upgrade/upgrade-', 'test/integration/released', 'base/text/text.']],
+]);
 
 const nameOf = (path: string): string => path.slice(path.lastIndexOf('/') + 1, -'.test.ts'.length);
 
 /**
- * The files that have one of the words in their name, or in their former name. A word with a slash is a part of a
+ * The files that have one of the words in their name, or are in its group. A word with a slash is a part of a
  * source's path, or of the compiled file's.
  * @throws Error if a word matches no file
  */
-export function filesNamed(
-  files: readonly TestFile[],
-  words: readonly string[],
-  formerPaths: ReadonlyMap<string, string> = new Map(),
-): TestFile[] {
+export function filesNamed(files: readonly TestFile[], words: readonly string[]): TestFile[] {
   const isIn = (path: string, word: string): boolean =>
     word.includes('/')
       ? path.includes(word) || compiledPath(path).includes(word)
       : nameOf(path).includes(word.replace(/\.test(\.ts)?$/, ''));
   const matches = ({ path }: TestFile, word: string): boolean =>
-    isIn(path, word) || isIn(formerPaths.get(nameOf(path)) ?? path, word);
+    (groups.get(word) ?? [word]).some((part) => isIn(path, part));
   const unknown = words.find((word) => !files.some((file) => matches(file, word)));
   if (unknown !== undefined)
     throw new Error(`No test file has "${unknown}" in its name. --list shows them all.`);

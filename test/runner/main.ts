@@ -7,9 +7,9 @@ import {
   catalog,
   filesNamed,
   formatDurations,
+  groups,
   type Kind,
   parseDurations,
-  parseFormerPaths,
   type TestFile,
 } from './catalog.js';
 import { findChange } from './change.js';
@@ -31,6 +31,7 @@ npm run test:changed [-- WORD...]  Run the tests of all three that a change touc
 
 WORD            Run only files with this in their name; with a slash, in their path. Print what they measured.
                 With test:lab, also the files outside of the lab whose name begins with WORD-.
+                These words stand for a group of files: ${[...groups.keys()].join(', ')}.
 --except WORD   Leave out such files.
 --list          Print the files instead of running them.
 --record        Write the times of the files that passed to test/durations.txt.
@@ -75,10 +76,14 @@ async function main(): Promise<void> {
   const all = catalog(sourceFiles(), listed);
   // An acceptance can have parts that need no hosts.
   const isPart = ({ path }: TestFile) => suite === 'lab' && words.some((word) => path.includes(`/${word}-`));
-  const ofSuite = all.filter((file) => kinds.includes(file.kind) || isPart(file));
-  const former = parseFormerPaths(readFileSync(join(root, 'test/former-paths.txt'), 'utf8'));
-  const excepted = filesNamed(all, flags.except ?? [], former);
-  const files = (words.length > 0 ? filesNamed(ofSuite, words, former) : ofSuite).filter(
+  const grouped = filesNamed(
+    all,
+    words.filter((word) => groups.has(word)),
+  );
+  const isGrouped = (file: TestFile) => suite === 'lab' && grouped.includes(file);
+  const ofSuite = all.filter((file) => kinds.includes(file.kind) || isPart(file) || isGrouped(file));
+  const excepted = filesNamed(all, flags.except ?? []);
+  const files = (words.length > 0 ? filesNamed(ofSuite, words) : ofSuite).filter(
     (one) => !excepted.includes(one),
   );
   const choice = suite === 'changed' ? chooseByChange(all, flags.since) : { tiers: [files], selected: files };

@@ -325,7 +325,7 @@ export const subjects: readonly Subject[] = [
     [
       lab('operate/operate-backup. operate/operate-restore. operate/operate-move.'),
       lab('operate/operate-doctor. operate/operate-disk.'),
-      integration('backup. doctor. takeover.'),
+      integration('backup. doctor. released-backups. takeover.'),
     ],
   ),
   subject(
@@ -695,7 +695,6 @@ export const subjects: readonly Subject[] = [
         'SECURITY.md',
         'test/lab/README.md',
         'test/durations.txt',
-        'test/former-paths.txt',
       ],
     ],
     [],
