@@ -42,9 +42,9 @@ interface Recording {
   };
 }
 
-/** Wording may change, and a canary's comparison is computed from current traffic. */
+/** Wording may change, a canary's comparison is computed from current traffic, and the test logs in. */
 const withoutDerived = (key: string, value: unknown): unknown =>
-  ['notice', 'message', 'canary'].includes(key) ? undefined : value;
+  ['notice', 'message', 'canary', 'lastLoginAt'].includes(key) ? undefined : value;
 
 for (const [state, release] of Object.entries(states)) {
   t.test(
@@ -59,7 +59,7 @@ for (const [state, release] of Object.entries(states)) {
       const { '/nodes': connected, '/status': _, ...stored } = answers;
       for (const [path, answer] of Object.entries(stored)) {
         // No agent runs here, so a node that waits for its turn soon counts as offline.
-        const now = JSON.stringify(await get(path)).replaceAll('"status":"offline"', '"status":"pending"');
+        const now = JSON.stringify(await get(path.replace('/timeline?', `$&until=${stoppedAt}&`))).replaceAll('"status":"offline"', '"status":"pending"');
         t.hasStrict(JSON.parse(now), answer, path);
       }
       for (const { name, desired, running } of connected.nodes)
@@ -124,6 +124,8 @@ t.test('the refused version is not rolled back, and can be accepted', async (t) 
 t.test('overlapping rollouts end one by one, the queued one follows, and the spec applies', async (t) => {
   const client = await resumed(t, 'overlapping');
   const { get, post } = client;
+  for (const port of [8082, 8083])
+    await until(`port ${port} to serve`, () => bodies(port), { ...patiently, retryErrors: true });
   t.strictSame(await bodies(), ['fourth', 'third']);
 
   await post('/rollout/promote', { revision: 17 });
