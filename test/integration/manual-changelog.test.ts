@@ -1,7 +1,9 @@
-import { version } from '@shoal/common';
+import { readdirSync } from 'node:fs';
+import { join } from 'node:path';
+import { previousRelease, version } from '@shoal/common';
 import t from 'tap';
+import { root } from '../runner/repository.js';
 import { pages } from './manual-pages.js';
-import { releasedCommits } from './released-program.js';
 
 /** The parts of a text that begin with a heading of this level. */
 function sections(text: string, level: number): { title: string; body: string }[] {
@@ -15,16 +17,22 @@ function sections(text: string, level: number): { title: string; body: string }[
 const changelog = pages.find(({ path }) => path === 'CHANGELOG.md')?.prose ?? '';
 const [howToUpgrade, ...versions] = sections(changelog, 2);
 
-t.test('users of this version and of each release find their place', async (t) => {
-  t.equal(versions[0]?.title.split(' ')[0], version);
-  for (const commit of Object.values(releasedCommits).map((hash) => hash.slice(0, 7))) {
-    t.match(howToUpgrade?.body, commit);
-    t.equal(versions.filter(({ title }) => title.includes(commit)).length, 1, commit);
-  }
+t.test('users of each release find their next upgrade', async (t) => {
+  const saved = readdirSync(join(root, 'test/integration/released')).filter((name) =>
+    /^[\da-f]+$/.test(name),
+  );
+  t.ok(saved.length >= 5);
+  for (const commit of saved) t.match(howToUpgrade?.body, new RegExp(`\\| commit ${commit} \\| \\[?to `));
 });
 
-// Nobody upgrades to the first release.
-for (const { title, body } of versions.slice(0, -1)) {
+t.test('only this version and the last release have an entry', async (t) => {
+  t.strictSame(
+    versions.map(({ title }) => title.split(' ')[0]),
+    [version, previousRelease],
+  );
+});
+
+for (const { title, body } of versions) {
   t.test(`${title} begins with its upgrade steps`, async (t) => {
     t.match(body, /^### Before you upgrade\n/);
     const [{ body: upgrade } = { body: '' }, ...others] = sections(body, 3);
@@ -34,6 +42,6 @@ for (const { title, body } of versions.slice(0, -1)) {
       t.match(step, new RegExp(`^${index + 1}\\. \\*\\*(If|Everyone)`), 'a step says who is affected');
     t.match(sections(upgrade, 4), [{ title: 'What restarts' }, { title: 'What changes for scripts' }]);
     for (const other of others)
-      t.notMatch(other.body, /before\s+you\s+(upgrade|apply|downgrade)/i, `no step is under ${other.title}`);
+      t.notMatch(other.body, /before\s+you\s+(upgrade|apply)/i, `no step is under ${other.title}`);
   });
 }

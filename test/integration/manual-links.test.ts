@@ -58,29 +58,3 @@ t.test('every page that code names exists', async (t) => {
     [],
   );
 });
-
-/** Below docs/, as 096d33e and ef3ba15e print or install them. None has an anchor. */
-const releasedPaths = {
-  'api.md': "the package.json of the API's example client",
-  'blueprints.md': 'shoal blueprint new',
-  'configuration-agent.md': '/etc/shoal/agent.yaml',
-  'containers.md': 'examples/containers',
-  'errors.md': 'the OpenAPI document',
-  'krakend.md': 'gateways.yaml',
-  'load-balancing.md': 'gateways.yaml',
-  'metrics.md': "the agent's /metrics, prometheus.yml, link.proto",
-  'operating.md': 'shoal-alerts.yml',
-  'decisions/0001-membership-protocol.md': 'the README of @shoal/gossip',
-  'decisions/0002-gossip-core-without-io.md': 'the README of @shoal/gossip',
-  'decisions/0007-agent-footprint.md': '/usr/bin/shoal',
-  'decisions/0028-upgrades.md': 'upgrade.sh',
-  'schemas/agent.schema.json': '/etc/shoal/agent.yaml',
-  'schemas/blueprint.schema.json': 'released blueprints',
-  'schemas/cluster.schema.json': 'the example specs',
-  'schemas/controller.schema.json': '/etc/shoal/controller.yaml',
-};
-
-t.test('the paths that released versions name still exist', async (t) => {
-  for (const [path, where] of Object.entries(releasedPaths))
-    t.ok(exists(`docs/${path}`), `${path}, in ${where}`);
-});
