@@ -124,8 +124,16 @@ t.test('the refused version is not rolled back, and can be accepted', async (t) 
 t.test('overlapping rollouts end one by one, the queued one follows, and the spec applies', async (t) => {
   const client = await resumed(t, 'overlapping');
   const { get, post } = client;
-  for (const port of [8082, 8083])
-    await until(`port ${port} to serve`, () => bodies(port), { ...patiently, retryErrors: true });
+  // These agents begin without their services, and a newer target would interrupt the first start.
+  for (const node of ['node-1', 'node-2'])
+    await until(
+      `${node} to settle`,
+      async () => {
+        const { status, services } = await get<NodeView>(`/nodes/${node}`);
+        return status === 'ok' && services.length >= 3;
+      },
+      patiently,
+    );
   t.strictSame(await bodies(), ['fourth', 'third']);
 
   await post('/rollout/promote', { revision: 17 });

@@ -72,12 +72,8 @@ for (const release of releases) {
 
     const empty = `cluster: ${release.cluster}\nservices: {}\n`;
     const removed = await post('/spec/apply', { spec: empty });
-    if (release === first)
-      t.match(removed, { revision: 5, warnings: [/removes the service/] }, 'pipelines need no confirmation');
-    else {
-      t.match(removed, { error: { reason: 'apply-unconfirmed' } }, 'pipelines must confirm a removal');
-      t.match(await post('/spec/apply', { spec: empty, confirmed: true }), { revision: 5 });
-    }
+    t.match(removed, { error: { reason: 'apply-unconfirmed' } }, 'pipelines must confirm a removal');
+    t.match(await post('/spec/apply', { spec: empty, confirmed: true }), { revision: 5 });
   });
 }
 
