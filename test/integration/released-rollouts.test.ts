@@ -59,7 +59,10 @@ for (const [state, release] of Object.entries(states)) {
       const { '/nodes': connected, '/status': _, ...stored } = answers;
       for (const [path, answer] of Object.entries(stored)) {
         // No agent runs here, so a node that waits for its turn soon counts as offline.
-        const now = JSON.stringify(await get(path.replace('/timeline?', `$&until=${stoppedAt}&`))).replaceAll('"status":"offline"', '"status":"pending"');
+        const now = JSON.stringify(await get(path.replace('/timeline?', `$&until=${stoppedAt}&`))).replaceAll(
+          '"status":"offline"',
+          '"status":"pending"',
+        );
         t.hasStrict(JSON.parse(now), answer, path);
       }
       for (const { name, desired, running } of connected.nodes)
