@@ -91,7 +91,7 @@ async function make(digest) {
     execFileSync(process.execPath, ['scripts/generate/blueprints.mjs'], { cwd: root, stdio: 'inherit' });
   // It needs the npm packages, which a fresh clone gets only above.
   const { stageAgent, stageCommand, stageController } = await import('./package/stages.mjs');
-  const { previousRelease } = await import('../packages/common/dist/base/version.js');
+  const { previousRelease } = await import('../packages/common/dist/base/version-skew.js');
   const licenseKeys = await readLicenseKeys();
   console.log(licenseKeys.summary);
   const staging = join(out, 'staging');

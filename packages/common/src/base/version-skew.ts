@@ -21,3 +21,6 @@ function releaseOf(full: string): string {
 
 /** Upgrades an agent that `shoal upgrade` can't. It runs on the host, beside the new packages. */
 export const aptUpgradeCommand = 'apt install ./shoal_*.deb ./shoal-agent_*.deb';
+
+/** The only release whose controller can be upgraded to this version. */
+export const previousRelease: string = '0.4.0';
