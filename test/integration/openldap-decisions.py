@@ -152,6 +152,12 @@ class Ldif(unittest.TestCase):
             self.assertEqual(read(data), expected)
         self.assertEqual(read(self.text.encode("latin-1"), "latin-1"), expected)
 
+    def test_an_import_refuses_spaces_after_a_value(self):
+        for lines in (["dn: cn=a", "userPassword: {SSHA}YQ== "], ["dn: cn=a", "userPassword: {SSHA}YQ==", "   "]):
+            self.assertRaisesRegex(Refused, "line 2: userPassword ends with a space", list, records(lines, may_be_edited=True))
+        (one,) = records(["dn: cn=a ", "sn:: YSA= ", "cn: a ", " b", "description: "], may_be_edited=True)
+        self.assertEqual(one.entry(), {"sn": [b"a "], "cn": [b"a b"], "description": [b""]})
+
     def test_mistakes_name_the_line(self):
         for data, message in (
             (self.text.encode("latin-1"), "line 6: sn isn't valid UTF-8.*--encoding latin-1"),

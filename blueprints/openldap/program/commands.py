@@ -63,7 +63,7 @@ def lag() -> Rows:
 def import_file(given: Namespace) -> None:
     with open(given.file, "rb") if given.file != "-" else sys.stdin.buffer as file:
         node.drop_root()
-        importing.load(records(lines_of(file, given.encoding)), may_replace=given.replace, is_whole=False, is_dry=given.dry_run, accepts_unusable=given.accept_unusable_passwords)
+        importing.load(records(lines_of(file, given.encoding), may_be_edited=True), may_replace=given.replace, is_whole=False, is_dry=given.dry_run, accepts_unusable=given.accept_unusable_passwords)
 
 
 def restore(given: Namespace) -> int:

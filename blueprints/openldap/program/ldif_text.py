@@ -81,7 +81,8 @@ def value_of(number: int, line: str) -> tuple[str, bytes]:
         raise Refused(f"line {number}: {name} isn't valid base64") from None
 
 
-def records(lines: Iterable[str]) -> Iterator[Record]:
+def records(lines: Iterable[str], may_be_edited: bool = False) -> Iterator[Record]:
+    """Editors leave spaces after values, where they would spoil a password's hash. Programs write those in base64."""
     record = None
     for number, line in unfolded(lines):
         if not line:
@@ -97,6 +98,8 @@ def records(lines: Iterable[str]) -> Iterator[Record]:
             if value.strip().lower() != b"add":
                 raise Refused(f"line {number}: expected whole entries, found a change. Apply such files with ldapmodify")
         elif record:
+            if may_be_edited and value.endswith(b" ") and not line.startswith(f"{name}::"):
+                raise Refused(f"line {number}: {name} ends with a space, or a line of spaces follows it. Remove them, or write the value in base64, after {name}::")
             record.values.append((number, name, value))
         elif word == "dn":
             try:
