@@ -68,6 +68,13 @@ t.test('the group with the higher priority wins, and a jump host is reported', a
   t.match(warnings, [/ansible_ssh_args is ignored/]);
 });
 
+t.test('a variable in capitals and a Markdown fence are named', async (t) => {
+  const warnings: string[] = [];
+  read('[web]\nweb-1\n[web:vars]\nANSIBLE_USER=ops\nOther=1', { onWarning: (one) => warnings.push(one) });
+  t.strictSame(warnings, ['the list: ANSIBLE_USER is ignored, as in Ansible. Write it in lowercase']);
+  t.throws(() => read('```yaml\nall:\n  hosts:\n    web-1:\n```\n'), /remove the Markdown fence/);
+});
+
 const ini = `localhost ansible_connection=local
 db_1 ansible_host=192.0.2.9 note="a # b" ansible_user='dba'
 [edge]

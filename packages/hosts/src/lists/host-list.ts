@@ -70,6 +70,7 @@ function entriesOf(
   group: string | undefined,
   warn: (text: string) => void,
 ): Entry[] {
+  if (/^```/m.test(text)) throw listError(source, 'remove the Markdown fence (```) around the text');
   // A group's name, such as `"server",`, can look like headings.
   const isJson = /^\s*(\{|\[\s*["{])|\n\{\n/.test(text);
   const header = isJson || /^\[[\w.-]+:children\]/m.test(text) ? undefined : findHeader(text);

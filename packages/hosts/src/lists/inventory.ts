@@ -45,12 +45,17 @@ const relevant = [
   'ansible_group_priority',
 ];
 
+const isMiscased = (name: string): boolean =>
+  !relevant.includes(name) && relevant.includes(name.toLowerCase());
+
 /** Copies the variables that matter here. Others, which may be secrets, aren't kept. */
 export function assignVariables(to: Variables, from: Readonly<Record<string, unknown>>): void {
   for (const name of relevant) {
     const value = from[name] ?? undefined;
     if (value !== undefined) to[name] = typeof value === 'object' ? '(a list or mapping)' : String(value);
   }
+  // Only the name is kept, for a warning.
+  for (const name of Object.keys(from).filter(isMiscased)) to[name] = '';
 }
 
 /** The hosts and groups of an Ansible inventory, in either format. */
@@ -117,6 +122,8 @@ export class Inventory {
       }
       for (const variable of unsupported.filter((each) => each in variables))
         warn(`${this.source}: ${variable} is ignored. Put that setting into ssh_config`);
+      for (const variable of Object.keys(variables).filter(isMiscased))
+        warn(`${this.source}: ${variable} is ignored, as in Ansible. Write it in lowercase`);
       const values = Object.entries(fields).map(([field, names]) => [
         field,
         names.map((each) => variables[each]).find(Boolean),
