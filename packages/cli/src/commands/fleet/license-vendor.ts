@@ -18,6 +18,7 @@ import {
 import type { Command } from 'commander';
 import {
   readKeyFile,
+  readKeyText,
   readLicense,
   readNamedFile,
   readOrBeginTrust,
@@ -106,7 +107,7 @@ async function trustKey(
   flags: { trust: string; vendor: string },
 ): Promise<void> {
   const { trust, vendor } = flags;
-  const { kid, publicKey } = await parseLicensePublicKey(await readNamedFile(file), file);
+  const { kid, publicKey } = await parseLicensePublicKey(await readKeyText(file), file);
   const addedAt = new Date().toISOString();
   await writeTrust(
     trust,

@@ -1,9 +1,10 @@
 import { execFile } from 'node:child_process';
 import { readFile, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { type ErrorCode, errorReasons, errorStatus } from '@shoal/common';
+import { createLicenseKey, type ErrorCode, encodeLicenseKey, errorReasons, errorStatus } from '@shoal/common';
 import { programFile } from '@shoal/common/testing/program';
 import { test } from 'tap';
+import { readKeyFile } from '../../tasks/license/files.js';
 
 const cluster = '5b1f0a9c6d2e8b7f4a31';
 const command = programFile();
@@ -140,4 +141,11 @@ test('the exit codes of verify match the documentation', async (t) => {
   ]);
   t.strictSame(documented, exits);
   t.equal(documented.length, 11, 'every refusal is documented');
+});
+
+test('a key is read with any line ends', async (t) => {
+  const key = await createLicenseKey();
+  const pem = encodeLicenseKey(key, 'pem');
+  const folder = t.testdir({ cr: pem.replaceAll('\n', '\r'), crlf: pem.replaceAll('\n', '\r\n') });
+  for (const name of ['cr', 'crlf']) t.equal((await readKeyFile(join(folder, name))).key.kid, key.kid, name);
 });

@@ -10,7 +10,7 @@ import {
   writePackageKeys,
 } from '@shoal/common';
 import type { Command } from 'commander';
-import { readNamedFile, writeNewFile } from '../../tasks/license/files.js';
+import { readKeyText, writeNewFile } from '../../tasks/license/files.js';
 import { signPackages } from '../../tasks/upgrade/sign-packages.js';
 import { action, type CommandContext } from '../../terminal/context.js';
 
@@ -48,7 +48,7 @@ function showKeys(context: CommandContext, keys: readonly string[]): void {
 }
 
 async function trust(context: CommandContext, file: string, { list }: ListFlags): Promise<void> {
-  const key = publicPackageKey((await readNamedFile(file)).trim());
+  const key = publicPackageKey((await readKeyText(file)).trim());
   if (key === undefined) {
     throw new ShoalError('argument-invalid', `${file} isn't an Ed25519 key in PEM`, {
       hint: 'Name the .pub file from "shoal upgrade key create".',

@@ -11,6 +11,7 @@ import {
   readTextFile,
   ShoalError,
   type TrustedLicenseKeys,
+  withPlainLineEnds,
   writeFileAtomic,
 } from '@shoal/common';
 
@@ -71,9 +72,14 @@ export async function writeNewFile(path: string, text: string, mode: number, fla
   }
 }
 
+/** Like `readNamedFile`, but with the line ends that OpenSSL expects. */
+export async function readKeyText(path: string): Promise<string> {
+  return withPlainLineEnds(await readNamedFile(path));
+}
+
 /** The private key in a file. `isOpen`: other users can read the file. */
 export async function readKeyFile(path: string): Promise<{ key: LicenseKey; isOpen: boolean }> {
-  const key = await parseLicenseKey(await readNamedFile(path), path);
+  const key = await parseLicenseKey(await readKeyText(path), path);
   return { key, isOpen: ((await stat(path)).mode & 0o077) !== 0 };
 }
 

@@ -3,7 +3,7 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { messageOf, publicPackageKey, ShoalError, signPackage, writeFileAtomic } from '@shoal/common';
-import { readNamedFile } from '../license/files.js';
+import { readKeyText } from '../license/files.js';
 import { signatureFile, withoutSignatures } from './signature-files.js';
 import { copyChecked } from './stage-packages.js';
 
@@ -30,7 +30,7 @@ export async function signPackages(files: readonly string[], keyFiles: readonly 
 }
 
 async function readPrivateKey(file: string): Promise<string> {
-  const text = (await readNamedFile(file)).trim();
+  const text = (await readKeyText(file)).trim();
   try {
     createPrivateKey(text);
     if (publicPackageKey(text) !== undefined) return text;

@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { buffer } from 'node:stream/consumers';
-import { decodeText, ShoalError, writeFileAtomic } from '@shoal/common';
+import { decodeLossy, ShoalError, writeFileAtomic } from '@shoal/common';
 import { generateX25519Identity, identityToRecipient } from 'age-encryption';
 import { openToRead } from './disk.js';
 
@@ -26,7 +26,7 @@ export interface BackupKey {
 export async function readBackupKey(path: string): Promise<BackupKey> {
   const file = await openToRead(path);
   try {
-    const text = decodeText(await buffer(file.createReadStream({ end: 65_535 })), path);
+    const text = decodeLossy(await buffer(file.createReadStream({ end: 65_535 })));
     const [identity = ''] = /AGE-SECRET-KEY-1[0-9A-Z]+/.exec(text) ?? [];
     return { identity, recipient: await identityToRecipient(identity) };
   } catch {

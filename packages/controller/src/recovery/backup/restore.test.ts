@@ -134,11 +134,13 @@ t.test('only the right key opens it, however it was saved', async (t) => {
   const key = (await readFile(keyFile, 'utf8')).trim();
   const directory = t.testdir({
     windows: Buffer.from(`\ufeff# key\r\n ${key} \r\n`, 'utf16le'),
+    latin1: Buffer.from(`# Schlüssel\n${key}\n`, 'latin1'),
     short: key.slice(0, -1),
   });
   const verify = (name: string) => verifyBackup({ backup, keyFile: join(directory, name) });
   await ensureBackupKey(directory);
   t.has(await verify('windows'), { secrets: 1 });
+  t.has(await verify('latin1'), { secrets: 1 });
   await t.rejects(verify('short'), { name: 'ShoalError', reason: 'backup-key-invalid' });
   await t.rejects(verify('backup.key'), { name: 'ShoalError', reason: 'backup-key-wrong' });
   await t.rejects(restore(directory, { keyFile: undefined }), {
