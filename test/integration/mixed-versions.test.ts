@@ -1,9 +1,8 @@
 import { execFile } from 'node:child_process';
-import { existsSync } from 'node:fs';
-import { writeFile } from 'node:fs/promises';
+import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import type { NodeView, RolloutView } from '@shoal/common';
+import { type NodeView, previousRelease, version } from '@shoal/common';
 import { needs } from '@shoal/common/testing/needs';
 import { ownNetwork } from '@shoal/common/testing/own-network';
 import { programFile } from '@shoal/common/testing/program';
@@ -13,190 +12,217 @@ import { temporaryDirectory } from '../demo.js';
 import { releasedCommits, releasedProgram } from './released-program.js';
 import { startRole } from './start-role.js';
 
-// An earlier release and this one in one cluster, as during an upgrade and its rollback.
+// The real agents of earlier releases under this controller. The lab has their upgrade, which needs packages.
 
 const current = programFile();
-const patiently = { retryErrors: true, intervalMs: 500 };
 const skip = needs('git', 'git-history');
+const waitFor = (what: string, condition: () => Promise<unknown>) =>
+  until(what, condition, { retryErrors: true, intervalMs: 500, timeoutMs: 120_000 });
 
-/** Which program is the command, the controller, and each of the two agents. */
-interface Programs {
-  /** The earlier one is 0.1.0, which neither rehearses nor keeps a list of nodes. */
-  readonly isFirst: boolean;
-  readonly command: string;
-  readonly controller: string;
-  readonly agents: readonly string[];
-}
-
-const credentialsIn = (directory: string): string[] => [
-  '--credentials',
-  join(directory, 'controller/admin-credentials.json'),
-];
-
-/** Runs a cluster on the data in `directory`, and returns its command. */
-async function startCluster(
-  t: Test,
-  directory: string,
-  network: string,
-  programs: Omit<Programs, 'isFirst'>,
-): Promise<(...args: string[]) => Promise<string>> {
-  const credentials = credentialsIn(directory);
-  const shoal = async (...args: string[]): Promise<string> =>
-    (await promisify(execFile)(process.execPath, [programs.command, ...args, ...credentials])).stdout;
-  await startRole(t, programs.controller, 'controller', join(directory, 'controller'), {
-    http: { listen: `${network}.9:9897` },
-    grpc: { listen: `${network}.9:9898` },
-    gossip: { listen: `${network}.9:9896` },
-  });
-  const token = (await shoal('token', 'create', '--uses', '2')).trim();
-  for (const [index, program] of programs.agents.entries()) {
-    await startRole(t, program, 'agent', join(directory, `node${index + 1}`), {
-      node: { name: `node${index + 1}` },
-      cluster: { controller: `${network}.9:9898`, token },
-      gossip: { listen: `${network}.${index + 1}:9896` },
-      metrics: { listen: `${network}.${index + 1}:9899` },
-      supervisor: 'process',
-    });
-  }
-  const joined = async (): Promise<boolean> => {
-    const nodes = JSON.parse(await shoal('node', 'ls', '--json')) as NodeView[];
-    return (
-      nodes.filter(({ connected, member }) => connected && member === 'alive').length ===
-      programs.agents.length
-    );
-  };
-  await until('the agents on the link and in the gossip', joined, patiently);
-  return shoal;
-}
-
-/** Starts a cluster, and uses it. */
-async function operate(t: Test, directory: string, network: string, programs: Programs): Promise<void> {
-  const shoal = await startCluster(t, directory, network, programs);
-  const body = `change-${Date.now()}`;
-  const web = { blueprint: 'gateway', nodes: 'all', params: { port: 8080, body } };
-  await writeFile(join(directory, 'spec.yaml'), JSON.stringify({ cluster: 'shoal', services: { web } }));
-  const applied = await shoal('apply', join(directory, 'spec.yaml'));
-  t.match(applied, ': succeeded');
-  if (programs.controller === current) {
-    const { nodes } = JSON.parse(await shoal('rollout', 'show', '--json')) as RolloutView;
-    const [own, released] = ['node1', 'node2'].map(
-      (name) => nodes.find(({ node }) => node === name)?.evidence?.[0]?.text,
-    );
-    const rehearsed = /rehearsal: GET \/ 200/;
-    t.match([own, released], [rehearsed, programs.isFirst ? /its agent is too old/ : rehearsed]);
-  }
-  for (const number of [1, 2]) {
-    const answer = await fetch(`http://${network}.${number}:8080/?${body}`, {
-      headers: { connection: 'close' },
-    });
-    t.equal(await answer.text(), body, `node${number} runs the change`);
-    const logged = async () => (await shoal('logs', '--node', `node${number}`)).includes(`?${body}`);
-    await until(`the request in the logs of node${number}`, logged, patiently);
-  }
-  const status = await shoal('status');
-  t.match(status, /2 ok/);
-  const isListMissing = status.includes('The list of enrolled nodes is missing on node2.');
-  t.equal(isListMissing, programs.controller === current && programs.isFirst);
-  // After a rollback of the controller, a kept list would never get new nodes.
-  const list = join(directory, `node${programs.agents.indexOf(current) + 1}`, 'node-list.json');
-  t.equal(
-    existsSync(list),
-    programs.controller === current || !programs.isFirst,
-    'this agent has a list only from a controller that updates it',
-  );
-  if (programs.controller === current) {
-    // The most that the previous agent reads. The previous controller then starts on this data.
-    const [file, value] = [join(directory, 'long'), 'x'.repeat(127 * 1024)];
-    await writeFile(file, value);
-    await promisify(execFile)(process.execPath, [
-      current,
-      'secret',
-      'set',
-      'long',
-      '--file',
-      file,
-      ...credentialsIn(directory),
+/** A controller and agents on loopback addresses. Each can be restarted as another program, on the same data. */
+async function createCluster(t: Test) {
+  const [directory, network] = [await temporaryDirectory(t), await ownNetwork('127.91')];
+  const credentials = ['--credentials', join(directory, 'controller/admin-credentials.json')];
+  const stops = new Map<string, () => Promise<void>>();
+  let [command, token] = ['', ''];
+  const shoal = async (...args: string[]): Promise<string> => {
+    const { stdout, stderr } = await promisify(execFile)(process.execPath, [
+      command,
+      ...args,
+      ...credentials,
     ]);
-    const services = { web: { ...web, params: { port: 8080, body: { secret: 'long' } } } };
-    await writeFile(join(directory, 'spec.yaml'), JSON.stringify({ cluster: 'shoal', services }));
-    t.match(await shoal('apply', join(directory, 'spec.yaml')), ': succeeded');
-    t.ok((await (await fetch(`http://${network}.2:8080/`)).text()) === value, 'node2 has a long secret');
-  }
-  if (programs.command !== current) return;
-  const agentFile = join(directory, 'node1.yaml');
-  // Its exit code can be 7, because alerts about the last shutdown take time to end.
-  const checks = await shoal('doctor', '--agent', agentFile).catch(({ stdout }) => stdout);
-  t.match(checks, /The agent is connected.*^Cluster$.*The node certificate that expires first/ms);
+    return args.includes('--json') || args[0] === 'token' ? stdout : stdout + stderr;
+  };
+  const restart = async (name: string, program: string, role: string, config: object): Promise<void> => {
+    await stops.get(name)?.();
+    stops.set(name, await startRole(t, program, role, join(directory, name), config));
+  };
+  const node = async (name = 'node1') => JSON.parse(await shoal('node', 'show', name, '--json')) as NodeView;
+  return {
+    directory,
+    shoal,
+    node,
+    async runController(program: string): Promise<void> {
+      command = program;
+      const listen = (port: number) => ({ listen: `${network}.9:${port}` });
+      await restart('controller', program, 'controller', {
+        http: listen(9897),
+        grpc: listen(9898),
+        gossip: listen(9896),
+      });
+      token ||= (await shoal('token', 'create', '--uses', '3')).trim();
+    },
+    runAgent: (number: number, program: string): Promise<void> =>
+      restart(`node${number}`, program, 'agent', {
+        node: { name: `node${number}` },
+        cluster: { controller: `${network}.9:9898`, token },
+        gossip: { listen: `${network}.${number}:9896` },
+        metrics: { listen: `${network}.${number}:9899` },
+        supervisor: 'process',
+      }),
+    isLinked: (name: string, agentVersion: string) =>
+      waitFor(`${name} with ${agentVersion}`, async () => {
+        const view = await node(name);
+        return view.connected && view.member === 'alive' && view.agentVersion === agentVersion;
+      }),
+    async apply(spec: object): Promise<string> {
+      await writeFile(join(directory, 'spec.yaml'), JSON.stringify({ cluster: 'shoal', ...spec }));
+      return shoal('apply', join(directory, 'spec.yaml'), '--yes');
+    },
+    async setSecret(value: string): Promise<void> {
+      await writeFile(join(directory, 'value'), value);
+      await shoal('secret', 'set', 'word', '--file', join(directory, 'value'));
+    },
+    /** What a service on node1 answers. */
+    answer: async (port: number, query = ''): Promise<string> =>
+      (await fetch(`http://${network}.1:${port}/?${query}`, { headers: { connection: 'close' } })).text(),
+  };
 }
 
-for (const [version, commit] of Object.entries(releasedCommits))
-  t.test(`${version} and this version work together`, { skip }, async (t) => {
-    const old = await releasedProgram(commit);
-    const isFirst = version === '0.1.0';
-    const [directory, network] = [await temporaryDirectory(t), await ownNetwork('127.91')];
-    await t.test('the previous controller, with this command and agents of both versions', (t) =>
-      operate(t, directory, network, { isFirst, command: current, controller: old, agents: [old, current] }),
-    );
-    await t.test(
-      "this controller on that data, with the previous command, and each agent on the other version's data",
-      (t) =>
-        operate(t, directory, network, {
-          isFirst,
-          command: old,
-          controller: current,
-          agents: [current, old],
-        }),
-    );
-    await t.test('the previous controller again, as after a rollback', (t) =>
-      operate(t, directory, network, { isFirst, command: current, controller: old, agents: [current, old] }),
-    );
+const gateway = (port: number, body: unknown, nodes: unknown = ['node1']) => ({
+  blueprint: 'gateway',
+  nodes,
+  params: { port, body },
+});
+const rollout = { watch: '0s', gate: { observe: '0s' } };
+
+t.test('an agent of the last release under this controller', { skip }, async (t) => {
+  const old = await releasedProgram(releasedCommits['0.4.0']);
+  const { directory, shoal, node, runController, runAgent, isLinked, apply, setSecret, answer } =
+    await createCluster(t);
+  const specWith = (more: object = {}) => ({
+    rollout,
+    create: { certificates: { own: { hosts: ['own.internal'] } } },
+    signingKeys: { login: {} },
+    services: {
+      web: gateway(8080, { secret: 'word' }, 'all'),
+      tls: gateway(8081, { certificate: 'own' }),
+      tokens: gateway(8082, { signingKey: 'login', public: true }),
+      ...more,
+    },
   });
+  const serves = (body: string) => waitFor(body, async () => (await answer(8080)) === body);
+  const changes = async (port: number, change: () => Promise<unknown>): Promise<void> => {
+    const before = await answer(port);
+    await change();
+    await waitFor(`another answer on port ${port}`, async () => (await answer(port)) !== before);
+  };
+  await runController(old);
+  await runAgent(1, old);
+  await isLinked('node1', previousRelease);
+  await setSecret('first secret');
+  await apply(specWith());
+  const { lease } = await node();
+
+  await runController(current);
+  await isLinked('node1', previousRelease);
+
+  await t.test(
+    'it keeps its manifest and secrets through a restart, and is named but not behind',
+    async (t) => {
+      await runAgent(1, old);
+      await serves('first secret');
+      await waitFor('its health', async () => (await node()).status === 'ok');
+      const status = await shoal('status');
+      t.comment(status);
+      t.match(status, /get no changes until their agents are upgraded: node1 \(0\.4\.0\).*shoal upgrade/s);
+    },
+  );
+
+  await t.test('it reports logs, and takes a lease', async (t) => {
+    await answer(8080, 'from-the-old-agent');
+    await waitFor('the log line', async () => (await shoal('logs')).includes('from-the-old-agent'));
+    t.ok(((await node()).lease?.expiresAt ?? 0) > (lease?.expiresAt ?? Number.POSITIVE_INFINITY));
+  });
+
+  await t.test('it takes certificates, signing keys and gossip keys', async (t) => {
+    await changes(8081, () => shoal('certificate', 'renew', 'own'));
+    await changes(8082, () => shoal('key', 'rotate', 'login', '--now', '--yes'));
+    const before = (await node()).gossipKeys?.primary;
+    await shoal('gossip-key', 'rotate', '--yes');
+    const { primary, held } = (await node()).gossipKeys ?? {};
+    t.not(primary, before);
+    t.same(held, [primary]);
+  });
+
+  await t.test('it takes drains, and no request that it could misread', async (t) => {
+    await shoal('node', 'drain', 'node1', '--service', 'web', '--wait');
+    t.same((await node()).draining, ['web']);
+    await shoal('node', 'undrain', 'node1');
+    await waitFor('the end of the drain', async () => (await node()).draining.length === 0);
+    await t.rejects(shoal('service', 'files', 'web'), {
+      message: new RegExp(
+        `The agent on node1 runs version ${previousRelease}, and the controller ${version}.*shoal upgrade`,
+        's',
+      ),
+    });
+  });
+
+  await t.test('no other old agent can join, and it learns of nodes that join and leave', async (t) => {
+    await t.rejects(runAgent(3, old), { message: /node3 can't join: its agent has version 0\.4\.0/ });
+    const isListed = async () =>
+      (await readFile(join(directory, 'node1/node-list.json'), 'utf8')).includes('node2');
+    await runAgent(2, current);
+    await waitFor('node2 in its list', isListed);
+    await waitFor('node2 to serve', async () => (await node('node2')).status === 'ok');
+  });
+
+  await t.test('a rollout skips and names it, and it catches up after its upgrade', async (t) => {
+    await setSecret('second secret');
+    const applied = await apply(specWith());
+    t.comment(applied);
+    t.match(
+      applied,
+      /succeeded.*node1 keeps its current configuration until its agent is upgraded.*shoal upgrade/s,
+    );
+    t.same([await answer(8080), (await node()).status], ['first secret', 'behind']);
+    await runAgent(1, current);
+    await serves('second secret');
+    await waitFor('its health', async () => (await node()).status === 'ok');
+    t.notMatch(await shoal('status'), 'shoal upgrade');
+  });
+
+  await t.test("after a failed upgrade, it opens this version's files", async (t) => {
+    await runAgent(1, old);
+    await isLinked('node1', previousRelease);
+    await serves('second secret');
+    await waitFor('its health', async () => (await node()).status === 'ok');
+    t.notMatch(await shoal('status'), 'damaged');
+  });
+
+  await t.test('it learns that a node was removed', async (t) => {
+    await shoal('node', 'rm', 'node2', '--yes');
+    const list = () => readFile(join(directory, 'node1/node-list.json'), 'utf8');
+    await t.resolves(waitFor('a list without node2', async () => !(await list()).includes('node2')));
+  });
+});
 
 t.test(
-  'an agent without adapters serves the routes of this version',
-  { skip: skip || needs('nginx', 'haproxy') },
+  'an agent that has missed two releases connects, serves, is named, and catches up',
+  { skip },
   async (t) => {
-    const [directory, network] = [await temporaryDirectory(t), await ownNetwork('127.91')];
-    const agents = [await releasedProgram(releasedCommits['0.3.0'])];
-    const shoal = await startCluster(t, directory, network, {
-      command: current,
-      controller: current,
-      agents,
-    });
-    await writeFile(join(directory, 'word'), '/a-secret-word');
-    await shoal('secret', 'set', 'word', '--file', join(directory, 'word'));
-    const ports = { haproxy: 8100, 'nginx-lb': 8200 };
-    const apply = async (path: unknown): Promise<string> => {
-      const routes = [{ path, redirect: '/inside', passwords: { ann: { secret: 'word' } } }];
-      const sites = [{ hosts: [`${network}.1`], redirect: '/outside', routes }];
-      const services = Object.entries(ports).map(([blueprint, listenPort]) => [
-        blueprint,
-        {
-          blueprint,
-          nodes: 'all',
-          params: { listenOn: 'node', listenPort, adminPort: listenPort + 1, sites },
-        },
-      ]);
-      await writeFile(
-        join(directory, 'spec.yaml'),
-        JSON.stringify({ cluster: 'shoal', services: Object.fromEntries(services) }),
-      );
-      return shoal('apply', join(directory, 'spec.yaml')).catch(({ stdout, stderr }) => stdout + stderr);
-    };
-    t.match(await apply('/admin'), ': succeeded');
-    for (const [blueprint, port] of Object.entries(ports)) {
-      const status = async (path: string, password: string): Promise<number> => {
-        const headers = { authorization: `Basic ${btoa(`ann:${password}`)}`, connection: 'close' };
-        return (await fetch(`http://${network}.1:${port}${path}`, { headers, redirect: 'manual' })).status;
-      };
-      const answers = [
-        status('/', ''),
-        status('/admin', 'wrong'),
-        status('/admin', '/a-secret-word'),
-        status('/ADMIN', ''),
-      ];
-      t.strictSame(await Promise.all(answers), [302, 401, 302, 400], blueprint);
-    }
-    t.match(await apply({ secret: 'word' }), 'too old for the references in the routes');
+    const [oldest, last] = [
+      await releasedProgram(releasedCommits['0.3.0']),
+      await releasedProgram(releasedCommits['0.4.0']),
+    ];
+    const { shoal, node, runController, runAgent, isLinked, apply, answer } = await createCluster(t);
+    const specWith = (body: string) => ({ rollout, services: { web: gateway(8080, body, 'all') } });
+    await runController(last);
+    await runAgent(1, oldest);
+    await isLinked('node1', '0.3.0');
+    await apply(specWith('one'));
+    await runController(current);
+    await runAgent(1, oldest);
+    await runAgent(2, current);
+    await isLinked('node1', '0.3.0');
+    await waitFor('both nodes', async () => (await shoal('status')).includes('2 ok'));
+    t.match(await shoal('status'), /node1 \(0\.3\.0\).*shoal upgrade/s);
+    await shoal('node', 'drain', 'node1', '--wait');
+    t.same((await node()).draining, ['web']);
+    await shoal('node', 'undrain', 'node1');
+    t.match(await apply(specWith('two')), 'node1 keeps its current configuration');
+    t.equal(await answer(8080), 'one');
+    await runAgent(1, current);
+    await waitFor('the change', async () => (await answer(8080)) === 'two');
   },
 );

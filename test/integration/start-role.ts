@@ -7,26 +7,28 @@ import { ended } from '../demo.js';
 
 const blueprints = [join(import.meta.dirname, '../../../examples/blueprints')];
 
-/** Starts a controller or an agent of any version, which stops with the test. */
+/** Starts a controller or an agent of any version, which stops with the test. Returns a function that stops it sooner. */
 export async function startRole(
   t: Test,
   program: string,
   role: string,
   dataDir: string,
   config: object,
-): Promise<void> {
+): Promise<() => Promise<void>> {
   const file = `${dataDir}.yaml`;
   await writeFile(file, JSON.stringify({ dataDir, blueprints, ...config }));
   const child = spawn(process.execPath, [program, role, 'run', '--config', file]);
   const gone = ended(child);
   let output = '';
   for (const stream of [child.stdout, child.stderr]) stream.on('data', (text) => (output += text));
-  t.teardown(async () => {
+  const stop = async (): Promise<void> => {
     child.kill('SIGTERM');
     await gone;
-  });
+  };
+  t.teardown(stop);
   await until(`the ${role} to start`, () => {
     if (child.exitCode !== null) throw new Error(output);
     return output.includes(`"${role} started"`);
   });
+  return stop;
 }

@@ -94,7 +94,7 @@ export const subjects: readonly Subject[] = [
   ),
   subject(
     [blueprints('haproxy/ nginx-lb/'), agent('converge/drain/ observe/traffic/')],
-    [lab('requests/requests-table. requests/requests-upgrade.')],
+    [lab('requests/requests-table.')],
   ),
   subject([agent('observe/tail/')], [lab('observe/logs-blueprints.')]),
   subject(

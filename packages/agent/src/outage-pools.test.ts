@@ -53,17 +53,14 @@ class Node {
     });
   }
 
-  /** `isOlder`: it doesn't answer with its tags. */
-  static async boot(t: Test, name: keyof typeof hosts, pools: Pools, isOlder = false): Promise<Node> {
+  static async boot(t: Test, name: keyof typeof hosts, pools: Pools): Promise<Node> {
     const node = new Node(name, t.testdirName);
     t.teardown(() => node.powerCut());
     const { pool, claims, address } = node.membership;
     await pool.load();
     pool.nodeList.receive(list, { clusterId: 'c', manifestPublicKeyPem: key.publicKeyPem });
     await node.use(pools);
-    claims.answerWith(async (request) =>
-      isOlder ? { clusterId: 'c' } : memberAnswer(request, pool.self, []),
-    );
+    claims.answerWith(async (request) => memberAnswer(request, pool.self, []));
     pool.poller.start({
       ask: (other) => {
         node.questions += 1;
@@ -100,9 +97,9 @@ class Node {
 }
 
 /** Three nodes that have met in the gossip. */
-async function cluster(t: Test, pools: Pools, older?: string): Promise<[Node, Node, Node]> {
+async function cluster(t: Test, pools: Pools): Promise<[Node, Node, Node]> {
   t.testdir({ a: {}, b: {}, c: {}, unlisted: {} });
-  const boot = (name: keyof typeof hosts): Promise<Node> => Node.boot(t, name, 'live', name === older);
+  const boot = (name: keyof typeof hosts): Promise<Node> => Node.boot(t, name, 'live');
   const all: [Node, Node, Node] = [await boot('a'), await boot('b'), await boot('c')];
   for (const node of all) await node.uses('abc');
   await Promise.all(all.map((node) => node.use(pools)));
@@ -137,18 +134,6 @@ t.test('a listed node that was down returns, a lost one leaves, and a reboot for
   await a.uses('ac');
   await a.powerCut();
   t.match(await Node.boot(t, 'a', 'frozen'), { backends: /^ac$/, questions: 0 });
-});
-
-t.test('an older agent stays in the pool, and returns after both nodes were off', async (t) => {
-  const [a, b, c] = await cluster(t, 'frozen', 'b');
-  await c.powerCut();
-  await a.uses('ab');
-  await b.powerCut();
-  await a.uses('a');
-  await a.powerCut();
-  const again = await Node.boot(t, 'a', 'frozen');
-  await Node.boot(t, 'b', 'frozen', true);
-  await t.resolves(again.uses('ab'));
 });
 
 for (const pools of ['live', 'frozen'] as const) {

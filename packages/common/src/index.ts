@@ -188,7 +188,7 @@ export * from './model/manifest/node-ranks.js';
 export * from './model/manifest/resolve-params.js';
 export * from './model/manifest/same-names.js';
 export { compileTasks, taskOutputBytes } from './model/manifest/tasks.js';
-export { extraTimeOf, hasLongStop, usualStopMs } from './model/manifest/time-limits.js';
+export { extraTimeOf, usualStopMs } from './model/manifest/time-limits.js';
 export * from './model/manifest/voters.js';
 export * from './model/ports/check-ports.js';
 export {

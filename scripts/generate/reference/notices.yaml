@@ -210,7 +210,7 @@ Nodes:
     means: >-
       These agents lack the controller's signed list of nodes. Their load balancers accept any host with the gossip key as
       a backend.
-    remedy: If the notice offers it, [upgrade the agents](docs/guides/upgrade.md). Otherwise, read their logs.
+    remedy: Read the agents' logs.
   disk-nearly-full:
     shows: ["Node …: disk … is … full", "The disk of … is nearly full"]
     means: >-

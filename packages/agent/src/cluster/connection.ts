@@ -170,8 +170,7 @@ export class Connection {
       hostNames: (names) => void this.#options.hostNames.receive(names),
       nodeList: (list) => {
         const isFirst = membership.pool.nodeList.digest === '';
-        if (list === null) membership.pool.nodeList.clear();
-        else membership.pool.nodeList.receive(list, identity.enrolled);
+        membership.pool.nodeList.receive(list, identity.enrolled);
         if (isFirst && list !== null) this.link.reportChanged();
       },
       ended: (error) => {

@@ -19,7 +19,6 @@ export interface AgentStatus {
     /** Why the last attempt failed; empty if it didn't. */
     readonly lastError: string;
     readonly certificateExpiresAt: number;
-    /** Older agents don't report it. */
     readonly caExpiresAt?: number;
   } | null;
   readonly tier: string;
@@ -31,7 +30,7 @@ export interface AgentStatus {
   readonly requestsRefused: number;
   /** Number of gossip members by state, including this node; null if the node isn't in the gossip. */
   readonly members: Readonly<Record<'alive' | 'suspect' | 'dead' | 'left', number>> | null;
-  /** Gossip members that answer over TCP, but not over UDP. Older agents don't report it. */
+  /** Gossip members that answer over TCP, but not over UDP. */
   readonly tcpOnly?: readonly string[];
   /**
    * The members that load balancers on this host see (only those in the gossip, or also earlier ones), and
@@ -45,12 +44,10 @@ export interface AgentStatus {
     readonly bytes: number;
     readonly waiting: number;
     readonly hasRoom: boolean;
-    /** Older agents don't report it. */
     readonly maxBytes?: number;
   } | null;
-  /** Older agents don't report it. */
   readonly logs?: LogShipping;
-  /** The agent's own files that were set aside in the last day, for people. Older agents don't report it. */
+  /** The agent's own files that were set aside in the last day, for people. */
   readonly damagedFiles?: readonly string[];
   /** Restarts after the host's updates. Absent if Shoal leaves them to the host. */
   readonly restarts?: {

@@ -9,7 +9,7 @@ import {
 } from '@shoal/common';
 import { connectionProblem } from '../host/connection-problem.js';
 
-/** `silent`: nothing listens, or it hangs. `unknown`: its agent is older, or has no gossip key in common with this one. */
+/** `silent`: nothing listens, or it hangs. `unknown`: its agent doesn't understand the question, or has no gossip key in common with this one. */
 export type MemberAnswer = MemberView['tags'] | 'silent' | 'unknown';
 
 const connectMs = 1000;

@@ -62,6 +62,4 @@ t.test("only the cluster's own signed list is taken, and kept for the next start
   send({ digest: '3', base: '2', nodes: { d: at('10.0.0.4') } }, other);
   t.same(await restarted('c'), ['2', 'a', 'c']);
   t.equal(await restarted('another cluster'), undefined);
-  keeper.clear();
-  t.equal(await restarted('c'), undefined);
 });

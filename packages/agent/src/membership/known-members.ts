@@ -11,8 +11,6 @@ export interface KnownMembers {
   readonly incarnation: number;
   /** The last pool that templates received, including this node. */
   readonly members: readonly MemberView[];
-  /** Nodes outside the gossip that stopped answering. An older agent that returns can't report its tags again. */
-  readonly lost?: readonly MemberView[];
 }
 
 const address = new RegExp(addressPattern);

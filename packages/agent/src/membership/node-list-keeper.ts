@@ -8,7 +8,7 @@ import {
   verifyNodeList,
 } from '@shoal/common';
 import { dataFile } from '../host/data-files.js';
-import { removeMirrored, writeMirrored } from '../host/mirrored-file.js';
+import { writeMirrored } from '../host/mirrored-file.js';
 import { type EnrolledNodes, withChange } from './enrolled.js';
 
 interface HeldList {
@@ -87,23 +87,16 @@ export class NodeListKeeper {
     }
   }
 
-  /** Drops the list, because the controller is too old to keep it current. */
-  clear(): void {
-    if (this.#held !== undefined) this.#use(undefined);
-  }
-
   /** Resolves when nothing is being written. */
   saved(): Promise<void> {
     return this.#saving.idle();
   }
 
-  #use(held: HeldList | undefined): void {
+  #use(held: HeldList): void {
     this.#held = held;
     void this.#saving
       .run(async () => {
-        if (held !== this.#held) return;
-        if (held === undefined) await removeMirrored(this.#path);
-        else await saveNodeList(this.#path, held);
+        if (held === this.#held) await saveNodeList(this.#path, held);
       })
       .catch((err: unknown) => this.#logger.warn({ err }, 'saving the node list failed'));
     this.#changed();

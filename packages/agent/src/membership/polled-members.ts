@@ -8,8 +8,6 @@ export interface PollInput {
   readonly pool: readonly MemberView[];
   /** See `MemberPoller.answers`. */
   readonly answers: readonly MemberView[];
-  /** See `KnownMembers.lost`. */
-  readonly lost: readonly MemberView[];
   readonly list: EnrolledNodes | undefined;
 }
 
@@ -17,12 +15,12 @@ export interface PollInput {
  * The nodes to ask directly. While this node's lease is renewed, those are the ones in its pool that have none.
  * Otherwise any listed node may be running outside the gossip.
  */
-export function nodesToPoll(input: PoolInput, { pool, answers, lost, list }: PollInput): MemberView[] {
+export function nodesToPoll(input: PoolInput, { pool, answers, list }: PollInput): MemberView[] {
   const { self, pools } = input;
   const nodes =
     pools === 'live'
       ? [...pool.filter(hasNoLease), ...answers.filter((node) => hasNoLease(node) || isServing(node))]
-      : [...listedNodes(list, self), ...lost, ...pool, ...answers];
+      : [...listedNodes(list, self), ...pool, ...answers];
   return nodes.length === 0 ? [] : lastOfEach(outsideGossip(nodes, input));
 }
 

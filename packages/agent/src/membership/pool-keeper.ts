@@ -6,7 +6,7 @@ import { type KnownMembers, loadKnownMembers, saveKnownMembers } from './known-m
 import { MemberPoller } from './member-poller.js';
 import { NodeListKeeper } from './node-list-keeper.js';
 import { type BackendPorts, OfflineBackends } from './offline-backends.js';
-import { lastOfEach, nodesToPoll, withAnswers } from './polled-members.js';
+import { nodesToPoll, withAnswers } from './polled-members.js';
 import { isRejoining, offlineNodes, type PoolInput, type PoolMember, poolNodes } from './pool.js';
 import { ServiceNames } from './service-names.js';
 
@@ -198,8 +198,7 @@ export class PoolKeeper {
     const question = this.#gossipQuestion();
     const answers = stillEnrolled(this.poller.answers, list);
     const pool = poolNodes(withAnswers(question, answers));
-    const lost = stillEnrolled(this.#known.lost ?? [], list);
-    this.poller.watch(nodesToPoll(question, { pool, answers, lost, list }), pool);
+    this.poller.watch(nodesToPoll(question, { pool, answers, list }), pool);
     const shown = JSON.stringify(pool.map(({ name, address, tags }) => [name, address, tags]));
     if (shown === this.#lastNodes) return;
     this.#lastNodes = shown;
@@ -220,12 +219,10 @@ export class PoolKeeper {
     if ((gossip === undefined || !this.#hasMet) && this.poller.answers.length === 0) return;
     this.#watchOffline();
     const peers = (this.#hasMet && gossip?.peers()) || [];
-    const lost = this.#pools === 'live' ? [] : lastOfEach([...(this.#known.lost ?? []), ...this.#silent()]);
     this.#known = {
       peers: peers.length > 0 ? peers : this.#known.peers,
       incarnation: gossip?.self.incarnation ?? this.#known.incarnation,
       members: this.nodes(),
-      ...(lost.length > 0 && { lost }),
     };
     const known = this.#known;
     // Save one after the other. If two overlapped, the older one could finish last.

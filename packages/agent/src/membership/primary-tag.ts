@@ -16,7 +16,7 @@ export const keyOf = (service: string): string => sha256(service).slice(0, 7);
 
 /**
  * The tag `pri`: for each claim, a digest of the service's name, the time in seconds, and after a dot any generation.
- * Older agents stop reading at the dot. None without claims.
+ * None without claims.
  */
 export function primaryTag(claims: readonly PrimaryClaim[]): Readonly<Record<string, string>> {
   const entries = claims.slice(0, mostClaims).map(({ name, since, generation }) => {

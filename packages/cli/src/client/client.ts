@@ -14,6 +14,7 @@ import {
   loadGrpc,
   ShoalError,
   services,
+  version,
 } from '@shoal/common';
 import { answeringServer } from './answering-server.js';
 import { type Context, loginEnded } from './contexts.js';
@@ -65,6 +66,15 @@ async function explain(error: unknown, { server, context, otherControllers }: Ta
       hint: 'These credentials belong to another cluster, or the connection is being intercepted. Nothing was sent. Choose the right ones with --context, --credentials or SHOAL_CREDENTIALS.',
     },
   });
+  if (known.reason === 'operation-unknown')
+    return new ShoalError(
+      known.reason,
+      `The controller is too old for this command, which has version ${version}`,
+      {
+        hint: 'Upgrade the controller: shoal upgrade',
+        cause: known,
+      },
+    );
   if (context !== undefined && known.reason === 'certificate-expired')
     return loginEnded(context, 'has expired');
   if (context !== undefined && known.reason === 'cli-login-ended') return loginEnded(context, 'was ended');

@@ -1,9 +1,7 @@
 import { X509Certificate } from 'node:crypto';
 import { credentials } from '@grpc/grpc-js';
 import { controllerChannelOptions, createKeyAndCsr, fromServiceError, services } from '@shoal/common';
-import { until } from '@shoal/common/testing/until';
 import t from 'tap';
-import type { RunningController } from '../controller.js';
 import { admin, agents, apply, ended, fixture, specOf, start } from '../controller.test.support.js';
 import { lifetimeNotices } from '../edge/certificates/lifetime-notices.js';
 import { refusal } from '../people/access/access.test.support.js';
@@ -12,32 +10,11 @@ import { serialsOf } from './certificate-delivery/crl.js';
 
 const spec = specOf('{ certificate: db }').replace('nodes: all', 'nodes: [a]');
 
-/** Connects the agent again, as one that understands certificates. */
-async function upgrade({ parts }: RunningController, agent: FakeAgent): Promise<void> {
-  const { node } = agent.identity;
-  agent.disconnect();
-  await until('the link to close', () => !parts.nodes.view(node).connected);
-  await agent.connect();
-}
-
-t.test('an agent that would misread a reference never gets the manifest', async (t) => {
-  const controller = await start(t, fixture(t));
-  const { parts } = controller;
-  const [a] = (await agents(t, controller, ['a'])) as [FakeAgent];
-  await parts.certificates.issue({ name: 'db', hosts: ['db.internal'] }, admin);
-  const message = /^The agent on a is too old for the certificates of service "web". Upgrade it first/;
-  await t.rejects(parts.planner.plan({ spec, file: 'cluster.yaml', onNodes: false }, admin), { message });
-  await ended(controller, (await apply(controller, spec)).revision);
-  t.match(await parts.rollouts.get(1), { status: 'failed', nodes: [{ failure: { message } }] });
-  t.strictSame(a.offers, []);
-});
-
 t.test('a node gets only certificates that it uses, and they open no port of Shoal', async (t) => {
   const directory = fixture(t);
   const controller = await start(t, directory);
   const { parts, addresses } = controller;
   const [a, b] = (await agents(t, controller, ['a', 'b'])) as [FakeAgent, FakeAgent];
-  for (const agent of [a, b]) await upgrade(controller, agent);
   await t.rejects(parts.certificateDelivery.authorityPem(), refusal('certificate-ca-missing'));
   for (const name of ['db', 'other']) await parts.certificates.issue({ name, hosts: ['db.internal'] }, admin);
   const ca = await parts.certificateDelivery.authorityPem();

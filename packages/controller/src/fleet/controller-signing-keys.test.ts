@@ -11,7 +11,7 @@ let aheadMs = 0;
 const controller = await startController({ ...options(fixture(t)), now: () => Date.now() + aheadMs });
 t.teardown(() => controller.stop());
 const [a, b] = (await agents(t, controller, ['a', 'b'])) as [FakeAgent, FakeAgent];
-const { specChanges, planner, signingKeys, nodes, timeline } = controller.parts;
+const { specChanges, signingKeys, timeline } = controller.parts;
 
 /** The declarations are on line 2. Each service runs on the node with its name, and is on a line of its own. */
 function specOf(
@@ -67,18 +67,7 @@ t.test('a set is stored with its revision, also if only the set is missing', asy
   t.equal(rollouts.head.latest, latest, 'now nothing is missing');
 });
 
-t.test('an agent that would misread a reference is refused', async (t) => {
-  await t.rejects(planner.plan({ ...specOf('login: {}', { a: signs }), onNodes: false }, admin), {
-    message: /^The agent on a is too old for the signing keys of service "a". Upgrade it first/,
-  });
-});
-
 t.test('only nodes that sign get private keys', async (t) => {
-  for (const agent of [a, b]) {
-    agent.disconnect();
-    await until('the link to close', () => !nodes.view(agent.identity.node).connected);
-    await agent.connect();
-  }
   await apply(specOf('login: {}', { a: signs, b: validates }));
   const { clusterId } = await controller.parts.status.view();
   const privateKeysOf = ({ received, identity: { node, keyPem } }: FakeAgent): string[] =>

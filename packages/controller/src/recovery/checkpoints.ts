@@ -88,7 +88,7 @@ export class Checkpoints {
     return includes(this.#stored.history, mark) || mark.digest === this.#digestAtStart;
   }
 
-  /** Call this when an agent connects. `kept`: undefined if it is too old to keep checkpoints. */
+  /** Call this when an agent connects. `kept`: undefined if its hello has none, so that it is sent none. */
   connecting(node: string, kept: Kept | undefined): void {
     this.#kept.delete(node);
     if (kept === undefined) return;

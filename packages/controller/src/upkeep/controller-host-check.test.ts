@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { createServer } from 'node:net';
 import { notProbed, parseAddress, probeHost, probePort } from '@shoal/common';
 import t from 'tap';
-import { agents, apply, ended, fixture, start } from '../controller.test.support.js';
+import { agents, apply, ended, fixture, reconnectAs, start } from '../controller.test.support.js';
 
 t.test("new hosts are told their services, the names in use and the license's limits", async (t) => {
   const controller = await start(t, fixture(t));
@@ -36,7 +36,7 @@ t.test("new hosts are told their services, the names in use and the license's li
 t.test('the network is tested in both directions; older agents and names are not probed', async (t) => {
   const controller = await start(t, fixture(t));
   const { hostChecks } = controller.parts;
-  await agents(t, controller, ['older']);
+  for (const agent of await agents(t, controller, ['older'])) await reconnectAs(controller, agent, '0.0.1');
   const to = '127.20.17.1';
   const tcp = createServer((socket) => socket.destroy()).listen(probePort, to);
   const udp = createSocket('udp4').bind(probePort, to);

@@ -1,4 +1,4 @@
-import { ShoalError } from '@shoal/common';
+import { ShoalError, upgradeNeeded } from '@shoal/common';
 import type { AgentConfig } from './agent-config.js';
 import { writeConfigScript } from './agent-scripts.js';
 import type { HostJob } from './host-job.js';
@@ -13,7 +13,7 @@ printf %s "$1" > ${passwordFile}.new && sync ${passwordFile}.new && mv ${passwor
 
 /**
  * Gives a host the addition's proxy, if it has one. Resolves with whether that changed anything.
- * @throws ShoalError `host-setup-failed` if the host is a node with an older agent
+ * @throws ShoalError `host-setup-failed` if the host is a node with an outdated agent
  */
 export async function setProxy(
   job: HostJob,
@@ -22,10 +22,14 @@ export async function setProxy(
 ): Promise<boolean> {
   if (job.proxy === undefined) return false;
   // It wouldn't start with an unknown key.
-  if (/^0\.[0-2]\./.test(agentVersion ?? '')) {
-    throw new ShoalError('host-setup-failed', `The agent ${agentVersion} has no setting for a proxy`, {
-      hint: 'Upgrade it first: shoal upgrade',
-    });
+  if (agentVersion && upgradeNeeded(agentVersion) === 'agent') {
+    throw new ShoalError(
+      'host-setup-failed',
+      `The agent ${agentVersion} is outdated, so its proxy wasn't set`,
+      {
+        hint: 'Upgrade it first: shoal upgrade',
+      },
+    );
   }
   const { password, ...settings } = job.proxy;
   const written = password === undefined ? '' : await job.run(writePasswordScript, { args: [password] });

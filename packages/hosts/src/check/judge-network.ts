@@ -72,7 +72,7 @@ export function judgePaths(host: ExaminedHost, protocol: Protocol, pathsOf: Path
     return skipped(
       unknown.length === paths.length
         ? `Incoming ${label} is unknown: the test's listener, which needs Perl or Python, wasn't running`
-        : `${label} from ${namesOf(unknown, far)} is unknown: the partner is offline, or its agent is too old`,
+        : `${label} from ${namesOf(unknown, far)} is unknown: the partner is offline, or its agent is outdated`,
     );
   });
 }

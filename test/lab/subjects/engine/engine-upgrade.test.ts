@@ -1,8 +1,8 @@
-import { type StatusView, version } from '@shoal/common';
+import { previousRelease, type StatusView, version } from '@shoal/common';
 import t, { type Test } from 'tap';
 import { newPackages, releasedCluster, swapAgent } from './swap-agent.js';
 
-// An agent of 0.3.0 is killed in a change, and this version takes over. Then the other way round, as after a failed
+// An agent of the last release is killed in a change, and this version takes over. Then the other way round, as after a failed
 // upgrade. A revision changes `first` and `second`, while `pool` follows the members.
 
 /** Stands still for as long as /run/hold-NAME exists. */
@@ -128,7 +128,7 @@ async function interrupt(t: Test, moment: Moment, replaceAgent: () => Promise<vo
   else await waitFor('both nodes', async () => (await cluster.ask<StatusView>('status')).nodes['ok'] === 2);
 }
 
-t.test('0.3.0 sets it up', { bail: true }, async (t) => {
+t.test('the last release sets it up', { bail: true }, async (t) => {
   for (const host of cluster.nodes) {
     await host.write('/opt/pause', pause);
     await host.write('/opt/part.cjs', program);
@@ -139,34 +139,37 @@ t.test('0.3.0 sets it up', { bail: true }, async (t) => {
   );
   await cluster.apply(spec(inForce, inForce), t.name);
   await hasPool(2);
-  t.equal((await cluster.node(node)).agentVersion, '0.3.0');
+  t.equal((await cluster.node(node)).agentVersion, previousRelease);
 });
 
 for (const [when, moment] of Object.entries(moments)) {
-  t.test(`0.3.0 is killed ${when}, and this version takes over`, { bail: true }, (t) =>
+  t.test(`the last release is killed ${when}, and this version takes over`, { bail: true }, (t) =>
     interrupt(t, moment, async () => {
       await swapAgent(node, 'new');
       await runs(version);
     }),
   );
-  t.test(`this version is killed ${when}, and 0.3.0 takes over`, { bail: true }, (t) =>
+  t.test(`this version is killed ${when}, and the last release takes over`, { bail: true }, (t) =>
     interrupt(t, moment, async () => {
       await swapAgent(node, 'released');
-      await runs('0.3.0');
+      await runs(previousRelease);
     }),
   );
 }
 
-t.test('a failed upgrade returns to 0.3.0 after one change, and in the middle of the next', async (t) => {
-  const id = 'e'.repeat(16);
-  await node.exec(`systemd-run sh /usr/lib/shoal/upgrade.sh install ${id} ${version} 900 ${newPackages}`);
-  await runs(version);
-  await cluster.apply(spec('trial', 'trial'), t.name);
-  await interrupt(t, moments['in the gate'], async () => {
-    await node.exec(`sh /var/lib/shoal/upgrade/upgrade.sh roll-back ${id}`, { timeoutMs: 240_000 });
-    await runs('0.3.0');
-  });
-  t.match(await node.read('/run/shoal-upgrade.state'), `rolled-back 0.3.0 ${version}`);
-  await cluster.apply(spec('last', 'last'), t.name);
-  t.equal((await node.exec('curl -s localhost:8001 localhost:8002')).stdout, 'lastlast');
-});
+t.test(
+  'a failed upgrade returns to the last release after one change, and in the middle of the next',
+  async (t) => {
+    const id = 'e'.repeat(16);
+    await node.exec(`systemd-run sh /usr/lib/shoal/upgrade.sh install ${id} ${version} 900 ${newPackages}`);
+    await runs(version);
+    await cluster.apply(spec('trial', 'trial'), t.name);
+    await interrupt(t, moments['in the gate'], async () => {
+      await node.exec(`sh /var/lib/shoal/upgrade/upgrade.sh roll-back ${id}`, { timeoutMs: 240_000 });
+      await runs(previousRelease);
+    });
+    t.match(await node.read('/run/shoal-upgrade.state'), `rolled-back ${previousRelease} ${version}`);
+    await cluster.apply(spec('last', 'last'), t.name);
+    t.equal((await node.exec('curl -s localhost:8001 localhost:8002')).stdout, 'lastlast');
+  },
+);

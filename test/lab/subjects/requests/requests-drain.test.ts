@@ -1,14 +1,11 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import t from 'tap';
 import { createCluster } from '../../cluster/cluster.js';
-import { releasedPackages } from '../../cluster/released-packages.js';
-import { packagesDirectory } from '../../cluster/shoal.js';
 import { startTraffic } from '../../cluster/traffic.js';
 
-// The seconds of a good release on two nodes under 10 requests/s, with release 0.3.0 and with this version.
+// The seconds of a good release on two nodes under 10 requests/s.
 
 t.setTimeout(900_000);
-const versions = { 'this version': packagesDirectory(), '0.3.0': await releasedPackages('bb5e8e59') };
 
 function spec(version: number): string {
   const program = `require('http').createServer((_, response) => response.end('v${version}')).listen(8080)`;
@@ -18,22 +15,20 @@ function spec(version: number): string {
   return JSON.stringify({ cluster: 'shoal', services: { shop, edge } });
 }
 
-for (const [name, packages] of Object.entries(versions))
-  t.test(`good releases with ${name} fail no request`, async (t) => {
-    process.env['SHOAL_LAB_PACKAGES'] = packages;
-    const cluster = await createCluster({ nodes: ['node1', 'node2'] });
-    t.teardown(() => cluster.destroy());
-    const url = `http://${cluster.lab.host('node1').address}/`;
-    await cluster.apply(spec(0), 'first', { timeoutMs: 300_000 });
-    const traffic = startTraffic(cluster.lab, [url], 100);
-    // The gate needs traffic to compare with.
-    await delay(15_000);
-    for (const version of [1, 2, 3]) {
-      const begun = performance.now();
-      const { stderr } = await cluster.apply(spec(version), 'release', { timeoutMs: 300_000 });
-      const seconds = ((performance.now() - begun) / 1000).toFixed(1);
-      t.comment(`${name}: the release took ${seconds} s; ${stderr.match(/drained after \w+/g)?.join(', ')}`);
-      t.equal((await cluster.lab.fetch(url)).body, `v${version}`);
-    }
-    t.same((await traffic.stop())[url]?.failures, []);
-  });
+t.test('good releases fail no request', async (t) => {
+  const cluster = await createCluster({ nodes: ['node1', 'node2'] });
+  t.teardown(() => cluster.destroy());
+  const url = `http://${cluster.lab.host('node1').address}/`;
+  await cluster.apply(spec(0), 'first', { timeoutMs: 300_000 });
+  const traffic = startTraffic(cluster.lab, [url], 100);
+  // The gate needs traffic to compare with.
+  await delay(15_000);
+  for (const version of [1, 2, 3]) {
+    const begun = performance.now();
+    const { stderr } = await cluster.apply(spec(version), 'release', { timeoutMs: 300_000 });
+    const seconds = ((performance.now() - begun) / 1000).toFixed(1);
+    t.comment(`the release took ${seconds} s; ${stderr.match(/drained after \w+/g)?.join(', ')}`);
+    t.equal((await cluster.lab.fetch(url)).body, `v${version}`);
+  }
+  t.same((await traffic.stop())[url]?.failures, []);
+});

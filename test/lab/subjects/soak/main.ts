@@ -27,7 +27,7 @@ npm run soak -- --replay FILE             Play a schedule.
 npm run soak -- --shrink FILE             Leave out rounds and steps while the same check still fails.
 
 --only A,B,...  Draw only these actions.
---released      Install the packages of 0.3.0 instead of this checkout's.
+--released      Install the packages of the last release instead of this checkout's.
 --verbose       Print each step as it happens.
 
 A schedule has a round on each line, with times in seconds: release; wait 5, power primary for 60
@@ -87,7 +87,6 @@ async function play(rounds: Iterable<Round>, flags: Flags): Promise<Finding[]> {
   for (const round of rounds) {
     if (soak === undefined) console.log('Setting up a cluster ...');
     soak ??= await Soak.start((entry) => flags.verbose && console.log(`  ${formatEntry(entry)}`), {
-      isReleased: flags.released ?? false,
       hasVolumes,
     });
     const began = Date.now();

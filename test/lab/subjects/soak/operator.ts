@@ -23,9 +23,9 @@ export class Operator {
   #isFollowing = false;
   #serial = 0;
 
-  constructor(testbed: Testbed, log: (text: string) => void, hasCalls: boolean) {
+  constructor(testbed: Testbed, log: (text: string) => void) {
     const release = { name: '', sha256: '' };
-    this.desired = { release, hasExtra: false, login: 'shop', maxConnections: 100, hasCalls };
+    this.desired = { release, hasExtra: false, login: 'shop', maxConnections: 100 };
     this.#testbed = testbed;
     this.#log = log;
   }

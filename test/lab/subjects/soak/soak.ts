@@ -49,18 +49,18 @@ export class Soak {
   /** The number of requests in former rounds. */
   #judged = 0;
 
-  private constructor(testbed: Testbed, onEntry: (entry: Entry) => void, isReleased: boolean) {
+  private constructor(testbed: Testbed, onEntry: (entry: Entry) => void) {
     this.testbed = testbed;
     this.#onEntry = onEntry;
-    this.#operator = new Operator(testbed, (text) => this.#log(text), !isReleased);
+    this.#operator = new Operator(testbed, (text) => this.#log(text));
   }
 
-  /** Returns once the applications serve. `isReleased`: the hosts have the packages of 0.3.0. */
+  /** Returns once the applications serve. */
   static async start(
     onEntry: (entry: Entry) => void = () => {},
-    { isReleased = false, hasVolumes = false }: { isReleased?: boolean; hasVolumes?: boolean } = {},
+    { hasVolumes = false }: { hasVolumes?: boolean } = {},
   ): Promise<Soak> {
-    const soak = new Soak(await Testbed.create(hasVolumes), onEntry, isReleased);
+    const soak = new Soak(await Testbed.create(hasVolumes), onEntry);
     const [{ testbed }, operator] = [soak, soak.#operator];
     await operator.publish('good');
     await operator.shoal(`upload add blog ${await operator.buildBlog('good')}`);

@@ -7,13 +7,11 @@ export interface Desired {
   login: 'shop' | 'shop-2';
   /** PostgreSQL needs a restart for a new number. */
   maxConnections: number;
-  /** Whether the application calls `prices`. Version 0.3.0 can't. */
-  readonly hasCalls: boolean;
 }
 
 /** The soak's spec. */
 export function specText(desired: Desired, address: string): string {
-  const { release, hasExtra, login, maxConnections, hasCalls } = desired;
+  const { release, hasExtra, login, maxConnections } = desired;
   const download = `url: http://forge:8000/${release.name}
       sha256: "${release.sha256}"`;
   const program = `${release.upload ? `upload: ${release.upload}` : download}
@@ -21,7 +19,7 @@ export function specText(desired: Desired, address: string): string {
         DATABASE: { url: ["postgres://${login}:", { secret: ${login} }, "@", { address: db, via: proxy }, "/shop"] }
         CACHE_PASSWORD: { secret: cache }
         API_KEY: { secret: api-key }
-        ${hasCalls ? 'PRICES: { address: prices, via: proxy }' : ''}`;
+        PRICES: { address: prices, via: proxy }`;
   const cacheClient = `cache-client:
     blueprint: redis-client
     nodes: [extra]

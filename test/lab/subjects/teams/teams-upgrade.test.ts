@@ -1,11 +1,11 @@
-import { type NodeView, type StatusView, version } from '@shoal/common';
+import { type NodeView, previousRelease, type StatusView, version } from '@shoal/common';
 import t, { type Test } from 'tap';
 import { describeLoad } from '../../cluster/load.js';
 import { releasedPackages } from '../../cluster/released-packages.js';
 import { packageFiles, packagesDirectory, type ShoalPackage } from '../../cluster/shoal.js';
 import { type Extras, Scene, withMigration } from './scene.js';
 
-// A cluster of 0.3.0 is upgraded while shop's release is unfinished. It has one rollout, so each case has a cluster.
+// A cluster of the last release is upgraded while shop's release is unfinished. Each case has a cluster.
 
 t.setTimeout(1_500_000);
 const newPackages = packagesDirectory();
@@ -24,8 +24,8 @@ async function deployBlog(t: Test, scene: Scene, release: string): Promise<void>
   t.same(await scene.answers('blog'), [release, release]);
 }
 
-/** Upgrades the controller, and then the agents. The blog is deployed after each, and nothing else may change. */
-async function upgrade(t: Test, scene: Scene, deployWithOldAgents: () => Promise<void>): Promise<void> {
+/** Upgrades the controller, and then the agents. A release of the blog waits for them, and nothing else may change. */
+async function upgrade(t: Test, scene: Scene): Promise<void> {
   const { cluster, api } = scene;
   const load = await scene.startLoad(t, ['shop', 'blog']);
   const others = async () => ({
@@ -40,14 +40,22 @@ async function upgrade(t: Test, scene: Scene, deployWithOldAgents: () => Promise
     async () =>
       (await api.get<StatusView>('status')).version === version &&
       (await cluster.ask<NodeView[]>('node', 'ls')).every(
-        (node) => node.connected && node.agentVersion === '0.3.0',
+        (node) => node.connected && node.agentVersion === previousRelease,
       ),
   );
-  await deployWithOldAgents();
+  t.match(await scene.deploy('blog', 'blog-2', '--no-wait'), /^0:/);
+  await scene.until('the reason for the wait', async () =>
+    (await scene.rollout(3)).message.includes('until their agents are upgraded. Upgrade: shoal upgrade'),
+  );
+  t.same(await scene.answers('blog'), ['blog-1', 'blog-1']);
   t.same(await others(), before, 'nothing else changes with old agents');
   const text = await scene.run(['upgrade', ...files('shoal-agent', 'shoal-controller'), '--yes']);
   t.match(text, new RegExp(`^0:.*3 on ${version}`, 's'));
+  await scene.until('the blog to catch up', async () =>
+    (await scene.rollout(3)).nodes.every(({ status }) => status === 'succeeded'),
+  );
   await deployBlog(t, scene, 'blog-3');
+  t.same(await scene.starts('blog'), ['blog-1 blog-2 blog-3', 'blog-1 blog-2 blog-3']);
   t.same(await others(), before, 'nothing else changes with new agents');
   const report = await load.stop();
   t.comment(describeLoad(report));
@@ -72,24 +80,14 @@ t.test('a waiting canary is promoted after the upgrade', async (t) => {
   t.match(await scene.deploy('shop', 'shop-2', '--strategy', 'canary', '--no-wait'), /^0:/);
   t.match(await scene.settled(2), { status: 'awaiting-promotion' });
   t.same(await scene.answers('shop'), ['shop-2', 'shop-1']);
-  await upgrade(t, scene, () => deployBlog(t, scene, 'blog-2'));
+  await upgrade(t, scene);
   await finish(t, scene, 'promote', 'shop-2');
-  t.same(await scene.starts('blog'), ['blog-1 blog-2 blog-3', 'blog-1 blog-2 blog-3']);
 });
 
 t.test('a version that was refused after its migration is accepted after the upgrade', async (t) => {
   const scene = await oldCluster(t, withMigration);
   t.match(await scene.deploy('shop', 'shop-moved'), /^7:/);
   t.same(await scene.answers('shop'), ['shop-moved', 'shop-1']);
-  await upgrade(t, scene, async () => {
-    // An old agent can't change anything beside a refused version.
-    t.match(await scene.deploy('blog', 'blog-2', '--no-wait'), /^0:/);
-    await scene.until('the reason for the wait', async () =>
-      (await scene.rollout(3)).message.includes('web1 keeps a refused version of shop'),
-    );
-    await scene.cluster.shoal(['rollout', 'abort', '--revision', '3']);
-    t.match(await scene.settled(3), { status: 'aborted' });
-  });
+  await upgrade(t, scene);
   await finish(t, scene, 'accept', 'shop-moved');
-  t.same(await scene.starts('blog'), ['blog-1 blog-3', 'blog-1 blog-3']);
 });

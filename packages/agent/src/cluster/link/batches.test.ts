@@ -44,12 +44,12 @@ t.test('time and fields of a trace come from its first line', async (t) => {
   );
 });
 
-t.test('a block is sent as it is, or as lines to a controller that is older', async (t) => {
+t.test('a block is sent as it is, or as lines to a controller without its parser', async (t) => {
   const text = deflateSync('{"a":"1"}\n{"a":"2"}\n');
   const content = { textBytes: 20, timesMs: [1.7e12], lineCounts: [2] };
   const payload = { v: 'web', s: 'access', x: 'json', text: text.toString('base64'), ...content } as const;
   const spooled = [{ sequence: 9, payload }];
-  t.strictSame(logBatch('spool', spooled, ['json'], true), {
+  t.strictSame(logBatch('spool', spooled, ['json']), {
     spoolId: 'spool',
     records: [],
     blocks: [

@@ -15,20 +15,19 @@ type LogBlock = NonNullable<LogBatch['blocks']>[number];
 
 /**
  * Log lines for sending. `controllerParsers`: their fields aren't sent, because the controller finds them when it needs
- * them. Blocks are only taken apart for a controller that can't use them.
+ * them. Blocks are only taken apart if it lacks their parser.
  */
 export function logBatch(
   spoolId: string,
   spooled: readonly SpoolRecord<SpooledLog>[],
   controllerParsers: readonly string[] = [],
-  acceptsBlocks: boolean = false,
 ): LogBatch {
   const records: LogRecord[] = [];
   const blocks: LogBlock[] = [];
   for (const record of spooled) {
     const { sequence, payload } = record;
     const isParsedLater = payload.x === undefined || controllerParsers.includes(payload.x);
-    if ('text' in payload && acceptsBlocks && isParsedLater) blocks.push(logBlock(sequence, payload));
+    if ('text' in payload && isParsedLater) blocks.push(logBlock(sequence, payload));
     else records.push(...expandRecord(record).map((line) => logRecord(line, isParsedLater)));
   }
   return { spoolId, records, blocks };

@@ -14,8 +14,7 @@ export function createShippers(
     new Shipper({
       spool: logs,
       open: () => link.client?.shipLogs(),
-      batch: (spoolId, records) =>
-        logBatch(spoolId, records, link.welcome?.logParsers, link.welcome?.logBlocks),
+      batch: (spoolId, records) => logBatch(spoolId, records, link.welcome?.logParsers),
       logger,
       what: 'logs',
       // Several batches of blocks, so that a distant controller is kept busy.

@@ -38,8 +38,8 @@ export interface DispatchDeps {
   checkUpdates?(request: number): void;
   /** The nodes for /etc/hosts. Default: ignored. */
   hostNames?(names: HostNames__Output): void;
-  /** The enrolled nodes; null: this controller sends none. Default: ignored. */
-  nodeList?(list: NodeList__Output | null): void;
+  /** The enrolled nodes. Default: ignored. */
+  nodeList?(list: NodeList__Output): void;
   /** The controller removed the node from the cluster. */
   removed(): void;
 }

@@ -9,8 +9,7 @@ function failingWith(code: status): LinkClient {
   return { FindPackages } as unknown as LinkClient;
 }
 
-t.test('an older controller has no packages, and an absent one may have some later', async (t) => {
-  t.same(await linkPackages(() => failingWith(status.UNIMPLEMENTED)).find('nginx'), []);
+t.test('an absent controller may have packages later', async (t) => {
   for (const client of [undefined, failingWith(status.UNAVAILABLE)]) {
     await t.rejects(linkPackages(() => client).find('nginx'), {
       message: /^the controller/,

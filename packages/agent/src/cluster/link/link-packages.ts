@@ -19,7 +19,7 @@ export function linkPackages(client: () => LinkClient | undefined): ControllerPa
       if (link === undefined) throw new TransientError(unreachable);
       return await new Promise((resolve, reject) => {
         link.FindPackages(query, { deadline: Date.now() + findTimeoutMs }, (failure, found) => {
-          if (!failure || failure.code === status.UNIMPLEMENTED) resolve(found?.packages ?? []);
+          if (!failure) resolve(found?.packages ?? []);
           else
             reject(
               new TransientError(

@@ -255,7 +255,6 @@ export class ControllerLink {
       'linked to the controller',
     );
     this.#options.seeds(welcome.gossipSeeds);
-    if (!welcome.sendsNodeList) this.#options.nodeList?.(null);
     this.#options.connected(true);
   }
 

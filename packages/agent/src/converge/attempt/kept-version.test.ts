@@ -34,7 +34,7 @@ t.test('a rollback after a task changes nothing, and the failure names the refus
       failure: { undone: false, message: /^\/sale\/ is gone\. shop keeps/ },
     },
   });
-  t.equal(offer(good, { keepOut: ['shop'] })?.failed.revision, 12, 'also with an older controller');
+  t.equal(offer(good, { keepOut: ['shop'] })?.failed.revision, 12, 'also without a refusal');
 });
 
 t.test('if another service is to blame, only that one is rolled back', async (t) => {

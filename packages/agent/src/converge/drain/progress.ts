@@ -30,5 +30,5 @@ export function drainProgress(drain: RenderedDrain, snapshot: DrainSnapshot): Dr
   return elapsedMs >= Math.max(drain.timeoutMs, leastMs) ? 'timeout' : 'waiting';
 }
 
-/** Asks the load balancers through the controller. Rejects if that can't be reached, or is older than 0.3.0. */
+/** Asks the load balancers through the controller. Rejects if that can't be reached. */
 export type CheckDrain = (question: DrainQuestion) => Promise<DrainAnswer__Output>;

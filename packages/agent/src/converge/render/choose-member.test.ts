@@ -50,7 +50,6 @@ t.test('a claim of a higher generation wins, even if it is older', async (t) => 
   const primaries = [{ name: 'db', since: 5000, generation: 1_800_000_000 }];
   const forced = { ...member('a', 'healthy'), tags: nodeTags({ ...facts, services: [], primaries }) };
   t.equal(chosen([forced, member('c', 'healthy', 9)], 'c'), 'a');
-  t.equal(Number.parseInt(forced.tags['pri']?.slice(7) ?? '', 36), 5, 'older agents still read the time');
 });
 
 t.test('a voter is in no pool, even if it is the last healthy node', async (t) => {

@@ -28,7 +28,7 @@ export async function followApplied(
   for (const warning of context.json ? [] : (applied.warnings ?? [])) {
     context.note(warningText(warning, context.paint));
   }
-  // Older controllers don't know the operation.
+  // The change is committed, so a failure here must not end the command.
   const git =
     applied.changed && !context.json ? await client.call('git.get', {}).catch(() => undefined) : undefined;
   if (git?.source?.paused)

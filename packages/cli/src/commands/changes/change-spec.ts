@@ -37,7 +37,7 @@ export function withCommitOptions(command: Command): Command {
     .option('--detach', "Don't wait for the rollout to end");
 }
 
-/** What an edit starts from. Controllers of version 0.3 can't merge it with newer revisions. */
+/** What an edit starts from. The first spec of a cluster is no edit of a revision. */
 export function baseOf(
   { editOf, basedOn: newest }: Pick<EditedSpec, 'editOf' | 'basedOn'>,
   { basedOn = editOf ? undefined : newest }: { readonly basedOn?: number | undefined } = {},

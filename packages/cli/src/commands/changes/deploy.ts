@@ -15,18 +15,10 @@ interface DeployFlags extends ApplyFlags, Selection {
   readonly pauseGit?: boolean;
 }
 
-async function checkController(context: CommandContext, service: string, flags: DeployFlags): Promise<void> {
-  await context.withClient(async (client) => {
-    await client.call('upload.list', { service }).catch((thrown: unknown) => {
-      if (ShoalError.from(thrown).reason !== 'operation-unknown') throw thrown;
-      throw new ShoalError('upload-unsupported', 'The controller is too old for uploads', {
-        hint: 'Upgrade it: shoal upgrade',
-      });
-    });
-    if (flags.plan || flags.pauseGit) return;
-    const hint = `Run "shoal upload add ${service} PATH", and commit its output as services.${service}.params.upload. To deploy anyway, add --pause-git.`;
-    await refuseIfFollowingGit(client, 'a deploy', hint);
-  });
+async function checkGit(context: CommandContext, service: string, flags: DeployFlags): Promise<void> {
+  if (flags.plan || flags.pauseGit) return;
+  const hint = `Run "shoal upload add ${service} PATH", and commit its output as services.${service}.params.upload. To deploy anyway, add --pause-git.`;
+  await context.withClient((client) => refuseIfFollowingGit(client, 'a deploy', hint));
 }
 
 async function deploy(
@@ -37,7 +29,7 @@ async function deploy(
 ): Promise<void> {
   if (flags.env !== undefined && flags.spec === undefined)
     throw new ShoalError('argument-invalid', '--env needs --spec with a folder');
-  await checkController(context, service, flags);
+  await checkGit(context, service, flags);
   await withRelease(context, { ...flags, service, path }, async (release) => {
     const reference = `${release.name}@sha256:${release.sha256}`;
     const uploads = { [service]: reference };

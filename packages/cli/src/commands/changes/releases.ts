@@ -1,4 +1,4 @@
-import { plainText, type ReleaseView, ShoalError } from '@shoal/common';
+import { plainText, type ReleaseView } from '@shoal/common';
 import type { Command } from 'commander';
 import type { ControllerClient } from '../../client/client.js';
 import { action, type CommandContext } from '../../terminal/context.js';
@@ -19,14 +19,6 @@ export interface UndoFlags extends RestoreFlags {
   readonly to?: number;
 }
 
-function suggestUpgrade(thrown: unknown): never {
-  const { reason } = ShoalError.from(thrown);
-  if (reason !== 'operation-unknown') throw thrown;
-  throw new ShoalError(reason, 'The controller is too old for the releases of one service', {
-    hint: 'Upgrade it: shoal upgrade. Until then, "shoal revision ls" and "shoal undo" work on the whole spec.',
-  });
-}
-
 /** Returns one service to an earlier release, and follows the rollout. */
 export async function undoService(
   context: CommandContext,
@@ -35,9 +27,10 @@ export async function undoService(
   flags: UndoFlags,
 ): Promise<void> {
   const { to, basedOn, strategy } = flags;
-  const { revision, changes, secrets, migrations } = await client
-    .call('release.plan', { service, ...(to && { revision: to }) })
-    .catch(suggestUpgrade);
+  const { revision, changes, secrets, migrations } = await client.call('release.plan', {
+    service,
+    ...(to && { revision: to }),
+  });
   if (!flags.pauseGit) await refuseIfFollowingGit(client);
   context.progress(
     (paint) =>
@@ -81,7 +74,7 @@ async function list(context: CommandContext, service: string, { limit }: { limit
     let before: number | undefined;
     do {
       const input = { service, limit: Math.min(100, limit - releases.length), ...(before && { before }) };
-      const page = await client.call('release.list', input).catch(suggestUpgrade);
+      const page = await client.call('release.list', input);
       releases.push(...page.releases);
       before = page.next;
     } while (before !== undefined && releases.length < limit);

@@ -128,17 +128,12 @@ async function askBalancers(
   what: 'drain' | 'undrain',
   { name, services, figures }: { name: string; services: readonly string[]; figures?: Figures },
 ): Promise<DrainCheck> {
-  try {
-    const { balancers } = await client.call('node.balancers', { name });
-    const usages = balancers.filter(({ service }) => services.includes(service));
-    const unlogged = services.filter(
-      (one) => figures?.values[serviceMetric(one, 'requests_per_s')] === undefined,
-    );
-    return checkBalancers(what, usages, unlogged);
-  } catch (error) {
-    if (ShoalError.from(error).code !== 'not_found') throw error;
-    return { pending: '', notVerified: ['the controller is too old to ask the load balancers'] };
-  }
+  const { balancers } = await client.call('node.balancers', { name });
+  const usages = balancers.filter(({ service }) => services.includes(service));
+  const unlogged = services.filter(
+    (one) => figures?.values[serviceMetric(one, 'requests_per_s')] === undefined,
+  );
+  return checkBalancers(what, usages, unlogged);
 }
 
 /** What is still open after new requests have stopped. */
@@ -156,9 +151,7 @@ async function askOpenRequests(
       notVerified: busy.map(({ service, open }) => `${service} still has ${open}`),
     };
   } catch (error) {
-    const { code, message } = ShoalError.from(error);
-    // Controllers before 0.4.0 don't know the question.
-    return { pending: code === 'not_found' || code === 'invalid_input' ? '' : message, notVerified: [] };
+    return { pending: ShoalError.from(error).message, notVerified: [] };
   }
 }
 

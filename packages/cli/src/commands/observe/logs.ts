@@ -67,7 +67,6 @@ export function parseSince(text: string, now: number): number {
   return at;
 }
 
-/** Only has the keys that were given, because older controllers refuse those that they don't know. */
 function filterOf(
   words: readonly string[],
   { node, service, source, grep, since, until }: LogFlags,
@@ -147,31 +146,14 @@ function printStored(run: LogRun, { histogram, fields, usage, all, around }: Log
   return around === undefined ? printNewest(run) : printAround(run, around);
 }
 
-/** An older controller's error names keys and operations that the user never typed. */
-function explainOlderController(error: unknown): never {
-  if (ShoalError.is(error) && error.message.includes('no operation "log.usage"'))
-    throw new ShoalError('argument-invalid', 'The controller is too old for --usage', {
-      hint: 'Upgrade it.',
-      cause: error,
-    });
-  const isUnknown = /unknown key "(search|before|after|oldest)"|no operation "log\.histogram"/;
-  if (!ShoalError.is(error) || !isUnknown.test(error.message)) throw error;
-  throw new ShoalError('argument-invalid', 'The controller is too old for words, --all, -C and --histogram', {
-    hint: 'Upgrade it, or search with --grep and --lines.',
-    cause: error,
-  });
-}
-
 async function logs(context: CommandContext, words: readonly string[], flags: LogFlags): Promise<void> {
   const filter = filterOf(words, flags);
   if (flags.link) return printLink(context, filter, flags);
-  await context
-    .withClient(async (client) => {
-      const run = { context, client, filter, raw: flags.raw === true, limit: flags.lines };
-      if (flags.follow) await follow(run);
-      else if (!(await printStored(run, flags))) await warnAboutUnknown(context, client, filter);
-    })
-    .catch(explainOlderController);
+  await context.withClient(async (client) => {
+    const run = { context, client, filter, raw: flags.raw === true, limit: flags.lines };
+    if (flags.follow) await follow(run);
+    else if (!(await printStored(run, flags))) await warnAboutUnknown(context, client, filter);
+  });
 }
 
 /** `shoal logs [WORDS...]`. */

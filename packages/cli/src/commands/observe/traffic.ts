@@ -2,7 +2,6 @@ import { setTimeout as delay } from 'node:timers/promises';
 import {
   missingHistoryText,
   type OperationInput,
-  ShoalError,
   type TrafficGroup,
   type TrafficGrouping,
   type TrafficView,
@@ -79,13 +78,7 @@ async function links(
   flags: TrafficFlags,
   by: TrafficGrouping,
 ): Promise<readonly TrafficGroup[]> {
-  try {
-    return (await client.call('traffic.query', inputOf({ ...flags, by }))).groups;
-  } catch (error) {
-    // An older controller has no links.
-    if (ShoalError.from(error).code === 'invalid_input') return [];
-    throw error;
-  }
+  return (await client.call('traffic.query', inputOf({ ...flags, by }))).groups;
 }
 
 async function traffic(context: CommandContext, flags: TrafficFlags): Promise<void> {

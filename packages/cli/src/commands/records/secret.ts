@@ -42,7 +42,7 @@ export function addSecretCommands(program: Command): void {
         const note = flags.file === undefined ? undefined : lineEndNote(name, value, flags.file);
         if (!context.json && note !== undefined) context.note(note);
         if (!context.json && set.isPending) {
-          // Older controllers don't know the operation.
+          // The secret is set, so a failure here must not end the command.
           const git = await context.withClient((client) => client.call('git.get', {})).catch(() => undefined);
           const applyAgain =
             git?.source?.paused === null ? 'shoal git retry' : 'shoal revision show | shoal apply -';

@@ -46,11 +46,8 @@ function statusText(s: StatusView, paint: Palette): string {
   if (s.drained.length > shownDrained) lines.push(`            and ${s.drained.length - shownDrained} more`);
   lines.push(...rolloutLines(s));
   for (const cause of s.causes ?? []) lines.push(causeLine(cause, paint));
-  // Older controllers send only texts.
-  const notices = s.notices === undefined ? undefined : [...s.license.warnings, ...s.notices];
-  for (const notice of notices ?? []) if (!repeatsFailure(notice)) lines.push(noticeLine(notice, paint));
-  if (notices === undefined)
-    lines.push(...s.warnings.map((text) => `${paint.warn('warning')}     ${printable(text)}`));
+  for (const notice of [...s.license.warnings, ...s.notices])
+    if (!repeatsFailure(notice)) lines.push(noticeLine(notice, paint));
   return `${lines.join('\n')}\n`;
 }
 

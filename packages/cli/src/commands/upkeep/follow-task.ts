@@ -1,5 +1,5 @@
 import { setTimeout as pause } from 'node:timers/promises';
-import { type OperationOutput, ShoalError } from '@shoal/common';
+import type { OperationOutput } from '@shoal/common';
 
 type Found = OperationOutput<'task.get'>;
 
@@ -7,15 +7,11 @@ const pollMs = 300;
 
 /** Prints a run's output as it appears, and returns once the run has ended. `get` calls `task.get` for it. */
 export async function followTask(
-  get: (more: { offset?: number }) => Promise<Found>,
+  get: (more: { offset: number }) => Promise<Found>,
   print: (lines: string) => void,
 ): Promise<Found> {
   for (let offset = 0; ; ) {
-    const { part, ...found } = await get({ offset }).catch((thrown: unknown) => {
-      // Older controllers take no offset.
-      if (ShoalError.from(thrown).code === 'invalid_input') return get({});
-      throw thrown;
-    });
+    const { part, ...found } = await get({ offset });
     if (part !== undefined && part.next > offset) {
       print(part.text);
       offset = part.next;

@@ -26,7 +26,6 @@ export async function withSpec(
     specDirectory(path),
     environment,
   ).catch((thrown) => Promise.reject(ShoalError.from(thrown, 'spec-unreadable')));
-  // Older controllers refuse keys that they don't know.
   const input = {
     spec,
     file,

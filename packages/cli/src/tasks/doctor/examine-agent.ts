@@ -76,7 +76,7 @@ async function firewallChecks(
     ...ownInbound('health', config.health.listen),
     ...(services ?? []),
   ];
-  const unknown = skipped('firewall', "Only a running agent of 0.3.0 or newer knows its services' ports");
+  const unknown = skipped('firewall', "Only a running agent knows its services' ports");
   return [...(await checkFirewall(needs, host)), ...(services ? [] : [unknown])];
 }
 

@@ -42,8 +42,7 @@ export async function examineCluster(credentials: Target): Promise<Examination> 
       client.call('status.get', {}),
       client.call('node.list', {}),
       client.call('blueprint.list', {}),
-      // Older controllers have no events.
-      client.call('event.list', { limit: 200 }).catch(() => undefined),
+      client.call('event.list', { limit: 200 }),
     ]);
     checks.push(
       judgeVersion('The controller', status.version, version, 'Install the same version on both hosts'),
@@ -52,7 +51,7 @@ export async function examineCluster(credentials: Target): Promise<Examination> 
     );
     if (problems.length > 0)
       checks.push(failed('configuration', problemsError(problems), 'Correct or remove that blueprint'));
-    return { scope: 'cluster', checks, details: { status, nodes, events: timeline?.events } };
+    return { scope: 'cluster', checks, details: { status, nodes, events: timeline.events } };
   } catch (thrown) {
     return { scope: 'cluster', checks: [...checks, failed('connection', thrown, logIn)] };
   } finally {
@@ -92,7 +91,7 @@ function nodeChecks(nodes: readonly NodeView[], expected: string): Check[] {
       : warning(
           'version',
           `Agents have another version than the controller: ${listed(others, 3)}`,
-          `Upgrade them to ${expected}`,
+          'Run: shoal upgrade',
         ),
     judgeCertificate(
       `The node certificate that expires first (${first.name})`,
@@ -103,12 +102,10 @@ function nodeChecks(nodes: readonly NodeView[], expected: string): Check[] {
   ];
 }
 
-function statusChecks({ notices, warnings, license }: StatusView): Check[] {
-  // Older controllers send only texts.
-  const checks =
-    notices === undefined
-      ? warnings.map((text) => warning('status', text, seeStatus))
-      : [...license.warnings, ...notices].filter(({ severity }) => severity !== 'info').map(noticeCheck);
+function statusChecks({ notices, license }: StatusView): Check[] {
+  const checks = [...license.warnings, ...notices]
+    .filter(({ severity }) => severity !== 'info')
+    .map(noticeCheck);
   return checks.length > 0 ? checks : [ok('status', 'The controller reports no problems')];
 }
 

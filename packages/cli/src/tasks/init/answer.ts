@@ -94,7 +94,7 @@ async function problemsOf(
   const reference = `${releaseName(answered.name, file)}@sha256:${'0'.repeat(64)}`;
   const { edits, passwords } = recipe.add(withUpload(answered, reference), around);
   const input = { edits, check: true, ...assumedSecrets(passwords) };
-  // Older controllers refuse parts of this. The plan finds the same problems later.
+  // If this fails, the plan finds the same problems later.
   const checked = await context
     .withClient((client) => client.call('spec.edit', input))
     .catch(() => undefined);

@@ -76,6 +76,6 @@ export async function post<T>(
     throw ShoalError.fromJson(answer.error);
   if (status >= 500 || status === 429) throw unreachable(`HTTP ${status}`);
   throw new ShoalError('console-not-found', `${origin} doesn't offer Shoal's login (HTTP ${status})`, {
-    hint: 'Use the address that opens the console in your browser. If it is right, upgrade the controller.',
+    hint: 'Use the address that opens the console in your browser.',
   });
 }

@@ -68,7 +68,7 @@ t.test(
   },
 );
 
-t.test('other servers, older controllers and broken proxies are explained', async (t) => {
+t.test('other servers and broken proxies are explained', async (t) => {
   const cases: readonly [RequestListener, string][] = [
     [(_, response) => response.end('<html>'.repeat(100_000)), 'console-not-found'],
     [(_, response) => response.writeHead(302, { location: '/' }).end(), 'console-not-found'],

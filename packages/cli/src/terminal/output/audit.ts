@@ -12,7 +12,6 @@ export function auditLine(entry: AuditEntry, paint: Palette): string {
     json === '{}' ? '' : json,
     outcome === result ? '' : outcome,
   ].filter((part) => part !== '');
-  // Earlier controllers send no result.
   const cell = (text: string | undefined, width: number) =>
     escapeInvisible(String(text || '-')).padEnd(width);
   const line = [

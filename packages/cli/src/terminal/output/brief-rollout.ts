@@ -124,8 +124,7 @@ export function briefRolloutText(
   ];
   const at = (words: string, addresses: readonly string[] = []) =>
     addresses.length === 0 ? '' : `${words} at ${printable(listed(addresses, 3))}\n`;
-  // A controller before version 0.4 names no services, and can't undo one alone.
-  const isAlone = deploy?.withSpec === false && rollout.services !== undefined;
+  const isAlone = deploy?.withSpec === false;
   // Beside other rollouts, the last change in the cluster may be somebody else's.
   const undo = isAlone
     ? `shoal undo ${deploy.service}`

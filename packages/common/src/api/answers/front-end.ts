@@ -23,7 +23,7 @@ export function servicesOf({ edits }: Addition): { added: string[]; shared: stri
   return { added, shared: [...all].filter((name) => !added.includes(name)) };
 }
 
-/** For `spec.edit`, which only needs their names. Older controllers don't know the field. */
+/** For `spec.edit`, which only needs their names. */
 export function assumedSecrets(passwords: Texts): { newSecrets?: Texts } {
   const names = Object.keys(passwords);
   return names.length === 0 ? {} : { newSecrets: Object.fromEntries(names.map((name) => [name, ''])) };

@@ -32,7 +32,7 @@ export interface TaskOperations {
     output: {
       run: TaskRunView;
       output: string;
-      /** The lines after `offset`. Absent: the node is offline or too old, or doesn't have them. */
+      /** The lines after `offset`. Absent: the node is offline or outdated, or doesn't have them. */
       part?: TaskOutputPart;
     };
   };

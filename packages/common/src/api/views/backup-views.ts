@@ -34,7 +34,6 @@ export interface DataBackupView {
   readonly service: string;
   /**
    * `database`: data that its nodes share; `directories`: those of an application; `volumes`: those of a container.
-   * Absent before 0.4.0.
    */
   readonly data?: 'database' | 'directories' | 'volumes';
   /**
@@ -43,7 +42,7 @@ export interface DataBackupView {
    */
   readonly state: 'ok' | 'late' | 'none' | 'unknown' | 'unmanaged' | 'local' | 'paused' | 'failing';
   readonly lastAt: Timestamp | null;
-  /** The time of the newest backup that is stored outside its host; null: there is none. Absent before 0.4.0. */
+  /** The time of the newest backup that is stored outside its host; null: there is none. */
   readonly leftHostAt?: Timestamp | null;
 }
 
@@ -55,7 +54,7 @@ export interface BackupStatusView {
   readonly destination: string | null;
   /** When the next scheduled backup is due. */
   readonly nextAt: Timestamp | null;
-  /** When the last backup went to a bucket or a network file system; null: never. Absent before 0.4.0. */
+  /** When the last backup went to a bucket or a network file system; null: never. */
   readonly leftHostAt?: Timestamp | null;
   /** The schedule waits for a confirmation after a restore. Absent: it doesn't. */
   readonly isPaused?: boolean;

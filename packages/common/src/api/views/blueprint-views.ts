@@ -10,7 +10,7 @@ export interface BlueprintView {
   readonly name: string;
   readonly version: string;
   readonly description: string;
-  /** What it is to other services, such as `load-balancer`. Controllers before 0.4 don't say. */
+  /** What it is to other services, such as `load-balancer`. */
   readonly kind?: string;
   readonly source: BlueprintSource;
   /** Folder or archive on the controller's host; empty if it was uploaded. */

@@ -108,9 +108,7 @@ export interface StatusView {
   readonly leases: Readonly<Record<string, Integer>>;
   /** Sorted by node. */
   readonly drained: readonly DrainedNode[];
-  /** Absent from older controllers. */
   readonly backup?: BackupStatusView;
-  /** Absent from older controllers. */
   readonly dataBackups?: readonly DataBackupView[];
   /** Absent with the embedded store. */
   readonly controllers?: readonly ListedController[];
@@ -120,7 +118,7 @@ export interface StatusView {
   readonly demoTraffic?: boolean;
   /** The newest rollout that runs, or else the newest. */
   readonly rollout: RolloutView | null;
-  /** Those that run or are queued, and failed ones that weren't rolled back. Oldest first. Absent before version 0.4. */
+  /** Those that run or are queued, and failed ones that weren't rolled back. Oldest first. */
   readonly rollouts?: readonly RolloutView[];
   /** The causes of failing nodes, services and releases, the most severe first; at most 50. Absent: none. */
   readonly causes?: readonly Notice[];

@@ -87,7 +87,7 @@ export interface PlannedHostView {
     readonly units: readonly string[];
     readonly ports: readonly NeededPortView[];
   }[];
-  /** What its firewall must let in for the services of the active and the newest revision. Absent before 0.3.0. */
+  /** What its firewall must let in for the services of the active and the newest revision. */
   readonly inbound?: readonly InboundPort[];
   /** The limit of the license that it would exceed after the hosts before it have joined. */
   readonly exceeds: 'nodes' | 'sites' | null;

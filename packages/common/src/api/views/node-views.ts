@@ -70,7 +70,7 @@ export interface ServiceStatusView {
   readonly stopped?: boolean;
   /** It is the service's primary. Absent: it isn't, or the service has none. */
   readonly primary?: boolean;
-  /** It still runs code from before an update of its host. Absent: it doesn't, or its agent is too old to know. */
+  /** It still runs code from before an update of its host. Absent: it doesn't. */
   readonly pendingRestart?: PendingRestartView;
 }
 

@@ -49,7 +49,6 @@ export interface OperationDescription {
   readonly summary: string;
   /** The least role that may use it. */
   readonly role: Role;
-  /** Absent from older controllers. */
   readonly scope?: ScopeRule;
   /** It changes something and is therefore recorded in the audit log. */
   readonly changes: boolean;

@@ -145,7 +145,7 @@ export interface PlanNode {
      * wouldn't.
      */
     readonly problem: string;
-    /** What would be done to the service's process: `start`, `reload`, `restart` or `stop`. Older agents don't say. */
+    /** What would be done to the service's process: `start`, `reload`, `restart` or `stop`. Absent for other steps. */
     readonly action?: string;
   }[];
   /** Why there is no dry run, for example `not connected`. */

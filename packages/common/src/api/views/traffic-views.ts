@@ -123,7 +123,7 @@ export interface BackendView {
   readonly address: string;
   /** The node with that address; null if it isn't one of the cluster. */
   readonly node: string | null;
-  /** The services of the spec that the load balancer reaches there. Older controllers don't report it. */
+  /** The services of the spec that the load balancer reaches there. */
   readonly services?: readonly string[];
   readonly state: 'down' | 'draining' | 'unknown' | 'up';
   /** Open connections to it; null if unknown. */

@@ -64,7 +64,6 @@ export interface ShoalErrorOptions {
 /** A ShoalError as it is sent over the network. */
 export interface ShoalErrorJson {
   readonly code: ErrorCode;
-  /** Older controllers and agents don't send it. */
   readonly reason?: string;
   readonly message: string;
   readonly hint?: string;

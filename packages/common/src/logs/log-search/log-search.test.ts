@@ -51,17 +51,6 @@ test('a search that ran out of time is continued until it has enough lines', asy
   t.strictSame(all, { lines: stored, truncated: false });
 });
 
-test('an older controller, which cannot continue, is asked once with inputs that it knows', async (t) => {
-  const inputs: object[] = [];
-  const answer = { lines: [line(1)], truncated: true, missing: ['c1'] };
-  const search: SearchLogs = async (input) => {
-    inputs.push(input);
-    return answer;
-  };
-  t.strictSame(await findLines(search, { grep: 'x' }, 200), answer);
-  t.strictSame(inputs, [{ grep: 'x', limit: 200 }]);
-});
-
 test('a line is found by its position, with its neighbors from the same node', async (t) => {
   t.strictSame(await lineAt(slowSearch, '4/4@a'), line(4));
   t.equal(await lineAt(slowSearch, '4/5@a'), undefined);

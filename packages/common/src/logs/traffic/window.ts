@@ -27,7 +27,7 @@ export interface RouteAnswers {
   readonly status: number;
   /** Counts by `BodyKind`. Only the logs of load balancers show it. */
   readonly bodies?: Readonly<Record<string, number>>;
-  /** Without 4xx answers. Agents before version 0.4 report neither this nor the next two. */
+  /** Without 4xx answers. An outdated agent may report neither this nor the next two. */
   readonly waits?: Waits;
   readonly unanswered?: readonly Unanswered[];
   /** See `TrafficWindow`. */

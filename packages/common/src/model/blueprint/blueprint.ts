@@ -268,7 +268,7 @@ export interface LogSource {
   readonly source: string;
   /** Template; path of a file to tail. */
   readonly file?: string;
-  /** The agent keeps `file` and its rotated copies within `logFiles.maxBytes`. Older agents ignore it. */
+  /** The agent keeps `file` and its rotated copies within `logFiles.maxBytes`. */
   readonly bounded?: boolean;
   /** Template; the pid file of a process that reopens `file` on SIGUSR1. A bounded file is then rotated, not trimmed. */
   readonly reopenedBy?: string;

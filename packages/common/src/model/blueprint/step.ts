@@ -102,7 +102,7 @@ export interface PackageStep extends StepBase {
   readonly name: string;
   /** Template for the exact version. If missing or empty: the installed version, or the newest. */
   readonly version?: string;
-  /** Template for the oldest version that works, such as `3.4`; empty: any. Older agents ignore it and the next three. */
+  /** Template for the oldest version that works, such as `3.4`; empty: any. */
   readonly minVersion?: string;
   /** Without `version`, only an older version than this is installed. One that is already installed stays. */
   readonly belowVersion?: string;
@@ -112,7 +112,7 @@ export interface PackageStep extends StepBase {
   readonly hint?: string;
   /**
    * Or a template for it. False: the services and sockets of newly installed packages are stopped and disabled.
-   * Default: true. Agents before 0.4.0 ignore it.
+   * Default: true.
    */
   readonly startUnits?: boolean | string;
   /** Default: `dnf` on Red Hat's family, otherwise `apt`. `yum` means `dnf`. */
@@ -171,7 +171,7 @@ export interface ArchiveStep extends StepBase {
   readonly maxBytes?: number;
   /** Maximum number of files, directories and links. Default: `defaultArchiveEntries`. */
   readonly maxEntries?: number;
-  /** Undo the effects of the packer's umask, of a Mac, and of a fixed time. Older agents ignore it. Default: false. */
+  /** Undo the effects of the packer's umask, of a Mac, and of a fixed time. Default: false. */
   readonly normalize?: boolean;
   readonly notify?: Notify;
 }

@@ -132,7 +132,7 @@ export function compileManifest(sources: ManifestSources, known: ServiceEntries 
 }
 
 /**
- * Older agents have no adapters, so the manifest brings the model along. But if it depends on a secret, an address or a
+ * The controller compiles an adapter's model once for all nodes, and the manifest brings it along. But if it depends on a secret, an address or a
  * certificate, only the node can compile it.
  */
 function withModel(service: ManifestService): ManifestService {

@@ -116,7 +116,7 @@ export function reachabilityMistakes(
     const names = lacking.map(({ name }) => name);
     return (
       names.length > 0 &&
-      `${listed(names, 5)} can't enforce this. It needs an agent of 0.3.0 or newer, systemd, and the right to change the firewall (CAP_NET_ADMIN)`
+      `${listed(names, 5)} can't enforce this. It needs systemd, and the right to change the firewall (CAP_NET_ADMIN)`
     );
   };
   const ofPorts = Object.entries(spec.services).flatMap(([service, { blueprint, publicPorts }]) => {

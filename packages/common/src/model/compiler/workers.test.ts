@@ -1,7 +1,7 @@
 import t from 'tap';
 import { builtinBlueprintsDir } from '../blueprint-loader/blueprint-directory.js';
 import { loadBlueprints } from '../blueprint-loader/load-blueprints.js';
-import { extraTimeOf, hasLongStop } from '../manifest/time-limits.js';
+import { extraTimeOf } from '../manifest/time-limits.js';
 import { parseSpec } from '../spec/parse-spec.js';
 import { sharedUserWarnings } from '../spec-checks/shared-users.js';
 import { compileManifest } from './compile-manifest.js';
@@ -105,11 +105,9 @@ t.test('deadlines only grow by what parameters ask for', async (t) => {
   t.equal(minutes({ prepare: ['make'] }), 15);
   const container = { blueprint: 'container', params: { image: 'registry.example/shop:1' } };
   t.equal(minutes({ stopTimeout: '1h' }, container), 120);
-  for (const base of [{}, container])
-    t.same(on('a', { params: { stopTimeout: '91s' } }, base).map(hasLongStop), [false, true]);
 });
 
-t.test('agents get plain durations and single packages, as older ones expect', async (t) => {
+t.test('agents get plain durations and single packages', async (t) => {
   const { health, process, steps = [] } = on('a', { params: { packages: ['git', 'make'] } })[1] ?? {};
   t.same([health?.deadline, process?.stopTimeout], ['1m', '30s']);
   const step = (name: string) => steps.find(({ id }) => id === name);

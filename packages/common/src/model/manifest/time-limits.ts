@@ -5,7 +5,7 @@ import { referencedValue } from '../blueprint/parameter-reference.js';
 import type { Params } from '../spec/spec.js';
 import type { ManifestService } from './manifest.js';
 
-/** The longest stop that fits into the usual deadlines, and that agents of version 0.2 wait for, ms. */
+/** The longest stop that fits into the usual deadlines, ms. */
 export const usualStopMs: number = 90_000;
 const usualStartMs = 60_000;
 
@@ -36,13 +36,6 @@ export function extraTimeOf(services: readonly ManifestService[]): number {
     if (ms > (longest.get(name) ?? 0)) longest.set(name, ms);
   }
   return [...longest.values()].reduce((sum, ms) => sum + ms, 0);
-}
-
-/** Whether its parameters allow a stop of more than `usualStopMs`. */
-export function hasLongStop({ process, params, extraTimeMs }: ManifestService): boolean {
-  const timeout =
-    referencedValue(process.container?.stopTimeout, params) ?? (extraTimeMs && process.stopTimeout);
-  return millisecondsOf(timeout) > usualStopMs;
 }
 
 /** The time for a restart, and for another in a rollback, if parameters allow more than usual. */

@@ -16,8 +16,7 @@ interface FilterContext {
  * `members | serving: "gateway", 8080` also names the port that requests go to. So a node whose agent is
  * offline stays a member while this port accepts connections.
  *
- * `members | serving: "gateway", 8080, true` also applies `preferSite`. It is no filter of its own, because older agents
- * refuse a template with an unknown filter, even if it isn't used.
+ * `members | serving: "gateway", 8080, true` also applies `preferSite`.
  */
 export const servingFilter: FilterImplOptions = function (
   members: unknown,

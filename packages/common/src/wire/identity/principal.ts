@@ -44,7 +44,7 @@ export function controllerUri(clusterId: string, name: string): string {
   return `shoal://${clusterId}/controller/${encodeURIComponent(name)}`;
 }
 
-/** An operator's generation. It is a URI of its own, which older controllers ignore. */
+/** An operator's generation. It is a URI of its own. */
 export function generationUri(clusterId: string, generation: number): string {
   return `shoal://${clusterId}/generation/${generation}`;
 }

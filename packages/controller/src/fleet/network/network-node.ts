@@ -8,7 +8,7 @@ export interface NetworkNode extends Required<NodeWithAddress> {
   readonly isConnected: boolean;
   /** Its agent can set up a tunnel. */
   readonly isAble: boolean;
-  /** Its last report. Undefined: it has never connected, or its agent is too old. */
+  /** Its last report. Undefined: it has never connected, or its agent is outdated. */
   readonly state: NetworkState__Output | undefined;
 }
 

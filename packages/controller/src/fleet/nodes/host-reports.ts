@@ -22,10 +22,9 @@ export interface HostCondition {
   readonly hostsProblem?: string;
   /** What its agent found wrong with its own files. Absent: nothing. */
   readonly damagedFiles?: readonly string[];
-  /** Absent: its agent is too old. */
   readonly logWarnings?: readonly LogShippingWarning[];
-  /** Why its pools take any gossip member. Absent: it has the list of nodes, or has only just connected. */
-  readonly noNodeList?: 'too-old' | 'not-received';
+  /** It hasn't received the list of nodes, although it has been connected for a while. */
+  readonly noNodeList?: true;
 }
 
 interface Received {
@@ -57,12 +56,12 @@ export class HostReports {
     this.#reports.set(node, { latest: { state, at }, earlier });
   }
 
-  /** Undefined if the node isn't connected, or its agent is too old. */
+  /** Undefined if the node isn't connected. */
   naming(node: string): NonNullable<HostState['naming']> | undefined {
     return this.#reports.get(node)?.latest.state.naming ?? undefined;
   }
 
-  /** Digest of its list of nodes; empty: none. Undefined if the node isn't connected, or its agent is too old. */
+  /** Digest of its list of nodes; empty: none. Undefined if the node isn't connected. */
   nodeList(node: string): string | undefined {
     return this.#reports.get(node)?.latest.state.nodeList;
   }
@@ -93,8 +92,7 @@ export class HostReports {
           ...(latest.state.logs && {
             logWarnings: logShippingWarnings(latest.state.logs, latest.state.clockMs),
           }),
-          ...(nodeList === undefined && { noNodeList: 'too-old' as const }),
-          ...(nodeList === '' && earlier && { noNodeList: 'not-received' as const }),
+          ...(nodeList === '' && earlier && { noNodeList: true as const }),
         };
       });
   }

@@ -97,7 +97,7 @@ export abstract class NodeDirectory {
     return this.entries.get(name)?.facts?.facts ?? {};
   }
 
-  /** What the node last reported about its network; undefined if it never connected, or its agent is too old. */
+  /** What the node last reported about its network; undefined if it never connected, or has reported none. */
   network(name: string): NodeFacts['network'] {
     return this.entries.get(name)?.facts?.network;
   }

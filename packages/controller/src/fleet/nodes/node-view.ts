@@ -16,7 +16,7 @@ export interface NodeFacts {
   /** Gossip address, host:port. */
   readonly address: string;
   readonly facts: Readonly<Record<string, string>>;
-  /** Absent: its agent is too old. */
+  /** Absent: it has reported none. */
   readonly network?: NetworkState__Output;
 }
 

@@ -52,7 +52,7 @@ export interface ObservedNode {
   readonly failed: {
     readonly hash: string;
     readonly revision: number;
-    /** 0: its agent doesn't count attempts. */
+    /** 0: it had no number. */
     readonly attempt: number;
     readonly failure: FailureView;
   } | null;

@@ -8,8 +8,8 @@ type Compiled = KnownForRollout['next'];
 type IsOwn = (service: string) => boolean;
 
 /**
- * What is known about a node, as if it only ran a rollout's own services. An agent before version 0.4 reports one hash
- * and one result for all of its services, so those stay as they are.
+ * What is known about a node, as if it only ran a rollout's own services. Without `usesParts`, or without a report for each
+ * service, the node's one hash and result stay as they are.
  */
 export function withOwnServices(known: KnownForRollout, isOwn: IsOwn, usesParts: boolean): KnownForRollout {
   const { measured, lastEvent } = known;

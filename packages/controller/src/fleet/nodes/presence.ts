@@ -37,10 +37,7 @@ export function presenceOf(node: Reachable, member: MemberState | undefined, now
   return now - node.awaySince < awayMs ? 'away' : 'offline';
 }
 
-/**
- * Whether the agent hasn't handled its last offer yet. Unknown, and false, for agents that don't count
- * offers.
- */
+/** Whether the agent hasn't handled its last offer yet. */
 export function isOutstanding({ session, measured }: Reachable): boolean {
   return session !== null && measured?.attempt !== undefined && measured.attempt < session.offeredAttempt;
 }

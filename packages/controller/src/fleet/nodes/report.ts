@@ -23,17 +23,13 @@ export interface MeasuredState {
   readonly failed: {
     readonly hash: string;
     readonly revision: number;
-    /**
-     * Number of the offer that failed; absent or 0: the agent doesn't count offers, or version 0.1 stored it.
-     */
+    /** Number of the offer that failed; absent or 0: it had none. */
     readonly attempt?: number;
     readonly failure: FailureView;
   } | null;
   readonly state: 'unknown' | 'idle' | 'converging' | 'gating' | 'undoing' | 'failed';
   readonly convergingHash: string;
-  /**
-   * Number of the last offer that the agent handled; absent: it doesn't count them, or version 0.1 stored it.
-   */
+  /** Number of the last offer that the agent handled; absent: unknown. */
   readonly attempt?: number;
   readonly services: readonly ServiceStatusView[];
   /** Absent if an earlier version stored it; null: not reported. */
@@ -58,7 +54,7 @@ export interface MeasuredState {
   readonly supply?: SupplyInUse;
   /** Of the services that changed when the running manifest was applied. Absent: none. */
   readonly evidence?: readonly ServiceEvidence__Output[];
-  /** Absent: the agent is older than version 0.4. */
+  /** Absent: an outdated agent reports none. */
   readonly changes?: readonly ServiceChange[];
 }
 
@@ -329,7 +325,7 @@ export type OfferDecision =
  * - the node already runs it, unless it still reports a failure of an earlier revision, or one that couldn't
  *   be undone and that applying the manifest again may repair;
  * - the node is applying it;
- * - it failed at this attempt or a later one. Agents that don't count attempts are judged by the revision.
+ * - it failed at this attempt or a later one. A failure without an attempt is judged by its revision.
  *
  * `isOutstanding`: the agent hasn't handled an earlier offer yet, so another one must follow.
  */

@@ -244,8 +244,8 @@ export function failureAt(
   revision: number,
 ): FailureView | null {
   if (failed === null || failed.hash !== hash) return null;
-  // The attempt number distinguishes this failure from an earlier one with the same content. Agents that
-  // don't count attempts report only the revision.
+  // The attempt number distinguishes this failure from an earlier one with the same content. Without
+  // one, the revision decides.
   const isThis = failed.attempt > 0 ? failed.attempt >= attempt : failed.revision >= revision;
   return isThis ? failed.failure : null;
 }

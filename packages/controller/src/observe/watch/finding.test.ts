@@ -93,7 +93,10 @@ t.test("a node without a log of its own waits for its load balancers' view", (t)
     verified: false,
     text: /edge isn't connected$/,
   });
-  t.match(evidenceOf(known({}, { ms: 60_000, own: undefined })), { verified: false, text: /too old/ });
+  t.match(evidenceOf(known({}, { ms: 60_000, own: undefined })), {
+    verified: false,
+    text: /reported no evidence/,
+  });
   t.end();
 });
 

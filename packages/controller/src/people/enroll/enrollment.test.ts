@@ -121,6 +121,20 @@ t.test("a host gets an identity for a token, whose secret isn't stored", async (
   t.notOk(everything.includes(parseJoinToken(token).secret));
 });
 
+t.test("an agent of another release can't join, and doesn't use up the token", async (t) => {
+  const { tokens, enroll } = await setup();
+  const { token } = await tokens.create({ ttlMs: hour, uses: 1, createdBy: 'ann' });
+  await t.rejects(enroll(token, 'web1', { agentVersion: '0.0.1' }), {
+    reason: 'node-agent-outdated',
+    message: `web1 can't join: its agent has version 0.0.1, and the controller ${version}`,
+  });
+  await t.rejects(enroll(token, 'web1', { agentVersion: '99.0.0' }), {
+    name: 'ShoalError',
+    hint: /upgrade the cluster first/,
+  });
+  await t.resolves(enroll(token, 'web1'));
+});
+
 t.test("if hosts use a token's last use at the same time, exactly one enrolls", async (t) => {
   const { store, tokens, enroll } = await setup();
   const { token } = await tokens.create({ ttlMs: hour, uses: 3, createdBy: 'ann' });

@@ -32,7 +32,6 @@ import type { StepEvents } from '../../fleet/rollout/step-events.js';
 import type { Takeover } from '../../fleet/takeover/takeover.js';
 import type { TaskReports } from '../../fleet/tasks/task-reports.js';
 import { NodeClock } from '../../observe/telemetry/node-clock.js';
-import { ResendDetector } from '../../observe/telemetry/resend-detector.js';
 import type { LogStorage, StatStorage } from '../../observe/telemetry/storage.js';
 import type { Recovery } from '../../recovery/recovery.js';
 import type { Packages } from '../../upkeep/packages/packages.js';
@@ -141,14 +140,13 @@ export function createLinkHandlers(deps: LinkDeps): LinkHandlers {
       refusing(call, () => {
         const caller = callers.node(call);
         const { name } = caller;
-        const resends = new ResendDetector();
         const clock = new NodeClock();
         void serveBulk(
           call,
           (batch) => ({
             spoolId: batch.spoolId,
             records: clock.correct(batch, now()),
-            first: resends.of(batch),
+            first: batch.firstNew,
           }),
           ({ spoolId, records, first }) =>
             stillNode(caller, callers, () => stats.append(name, spoolId, records, first)),

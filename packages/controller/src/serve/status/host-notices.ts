@@ -63,19 +63,12 @@ function hostsFileNotices(hosts: readonly HostCondition[]): Notice[] {
 function nodeListNotices(hosts: readonly HostCondition[]): Notice[] {
   const lacking = hosts.filter(({ noNodeList }) => noNodeList !== undefined);
   const names = lacking.map(({ name }) => name);
-  const upgrade = {
-    code: 'upgrade',
-    text: 'Upgrade the agents',
-    command: 'shoal upgrade',
-    link: '/maintenance',
-  };
   return names.slice(0, 1).map((name) =>
     createNotice({
       code: 'node-list-missing',
       severity: 'info',
       subject: subjectOf(name),
       text: `The list of enrolled nodes is missing on ${listed(names, 3)}. Load balancers there accept any gossip member as a backend`,
-      actions: lacking.some(({ noNodeList }) => noNodeList === 'too-old') ? [upgrade] : [],
     }),
   );
 }

@@ -121,10 +121,7 @@ function mark(instance: Instance | undefined, symptom: Symptom, reason: string):
   if (instance.symptom === undefined) Object.assign(instance, { symptom, reason });
 }
 
-/**
- * A frozen process passes checks that only connect. Clients that give up on it count as 4xx, not as errors. Older agents
- * report no status classes.
- */
+/** A frozen process passes checks that only connect. Clients that give up on it count as 4xx, not as errors. */
 function isHanging({ figures: { requests, errors, statuses, p50 } }: RecentTraffic): boolean {
   return requests >= 3 && errors + (statuses?.['4xx'] ?? 0) === requests && (p50 ?? 0) >= 0.9;
 }

@@ -46,7 +46,7 @@ export class NodeListSender {
     return digest !== undefined && digest !== this.#list?.digest;
   }
 
-  /** Undefined if the agent is too old. */
+  /** Undefined until the agent has reported its host. */
   #digestAt(session: Session): string | undefined {
     return this.#sent.get(session) ?? this.#deps.nodes.hosts.nodeList(session.node);
   }

@@ -48,7 +48,7 @@ export const cliReasons = {
   'upload-unreadable': 'invalid_input',
   /** The cluster follows Git. Commit the reference from `shoal upload add`, or add `--pause-git`. */
   'deploy-git-followed': 'failed_precondition',
-  /** The address given to `shoal login` isn't a console, or its controller is too old. */
+  /** The address given to `shoal login` isn't a console. */
   'console-not-found': 'not_found',
   /** No agent answers on this host. Check that it runs, and that you are the same user. */
   'local-agent-unreachable': 'unavailable',

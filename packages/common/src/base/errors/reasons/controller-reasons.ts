@@ -348,7 +348,7 @@ export const controllerReasons = {
   'upload-missing': 'not_found',
   /** The upload can't be removed, because a revision uses it. */
   'upload-in-use': 'failed_precondition',
-  /** This service takes no uploads, or the controller is too old for them. */
+  /** This service takes no uploads. */
   'upload-unsupported': 'failed_precondition',
   /** The registry of a new image gave no usable answer. */
   'registry-unavailable': 'failed_precondition',

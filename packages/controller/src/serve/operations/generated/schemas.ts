@@ -54,12 +54,8 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
         items: { $ref: '#/components/schemas/DrainedNode' },
         description: 'Sorted by node.',
       },
-      backup: { $ref: '#/components/schemas/BackupStatus', description: 'Absent from older controllers.' },
-      dataBackups: {
-        type: 'array',
-        items: { $ref: '#/components/schemas/DataBackup' },
-        description: 'Absent from older controllers.',
-      },
+      backup: { $ref: '#/components/schemas/BackupStatus' },
+      dataBackups: { type: 'array', items: { $ref: '#/components/schemas/DataBackup' } },
       controllers: {
         type: 'array',
         items: { $ref: '#/components/schemas/ListedController' },
@@ -80,8 +76,7 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
       rollouts: {
         type: 'array',
         items: { $ref: '#/components/schemas/Rollout' },
-        description:
-          "Those that run or are queued, and failed ones that weren't rolled back. Oldest first. Absent before version 0.4.",
+        description: "Those that run or are queued, and failed ones that weren't rolled back. Oldest first.",
       },
       causes: {
         type: 'array',
@@ -508,8 +503,7 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
           { type: 'integer', description: 'Milliseconds since the epoch.', format: 'epoch-ms', minimum: 0 },
           { type: 'null' },
         ],
-        description:
-          'When the last backup went to a bucket or a network file system; null: never. Absent before 0.4.0.',
+        description: 'When the last backup went to a bucket or a network file system; null: never.',
       },
       isPaused: {
         type: 'boolean',
@@ -528,7 +522,7 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
         type: 'string',
         enum: ['database', 'directories', 'volumes'],
         description:
-          '`database`: data that its nodes share; `directories`: those of an application; `volumes`: those of a container. Absent before 0.4.0.',
+          '`database`: data that its nodes share; `directories`: those of an application; `volumes`: those of a container.',
       },
       state: {
         type: 'string',
@@ -547,8 +541,7 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
           { type: 'integer', description: 'Milliseconds since the epoch.', format: 'epoch-ms', minimum: 0 },
           { type: 'null' },
         ],
-        description:
-          'The time of the newest backup that is stored outside its host; null: there is none. Absent before 0.4.0.',
+        description: 'The time of the newest backup that is stored outside its host; null: there is none.',
       },
     },
     required: ['service', 'state', 'lastAt'],
@@ -1102,7 +1095,8 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
       scope: {
         type: 'string',
         enum: ['open', 'filtered', 'checked', 'sites', 'personal', 'refused'],
-        description: 'Absent from older controllers.',
+        description:
+          "What an operation does for callers with a scope. `open`: the same as for others; `filtered`: it returns only what is in the scope; `checked`: it is refused if it would affect anything outside; `sites`: like `checked`, and refused if the scope names services; `personal`: it is about the caller's own account, and only for people; `refused`.",
       },
       changes: {
         type: 'boolean',
@@ -1388,8 +1382,7 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
       },
       pendingRestart: {
         $ref: '#/components/schemas/PendingRestart',
-        description:
-          "It still runs code from before an update of its host. Absent: it doesn't, or its agent is too old to know.",
+        description: "It still runs code from before an update of its host. Absent: it doesn't.",
       },
     },
     required: ['service', 'process', 'health', 'detail', 'startedAt', 'restarts'],
@@ -2326,8 +2319,7 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
       inbound: {
         type: 'array',
         items: { $ref: '#/components/schemas/InboundPort' },
-        description:
-          'What its firewall must let in for the services of the active and the newest revision. Absent before 0.3.0.',
+        description: 'What its firewall must let in for the services of the active and the newest revision.',
       },
       exceeds: {
         anyOf: [{ type: 'string', enum: ['nodes', 'sites'] }, { type: 'null' }],
@@ -2889,7 +2881,7 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
             action: {
               type: 'string',
               description:
-                "What would be done to the service's process: `start`, `reload`, `restart` or `stop`. Older agents don't say.",
+                "What would be done to the service's process: `start`, `reload`, `restart` or `stop`. Absent for other steps.",
             },
           },
           required: ['service', 'step', 'difference', 'problem'],
@@ -4446,11 +4438,7 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
       name: { type: 'string' },
       version: { type: 'string' },
       description: { type: 'string' },
-      kind: {
-        type: 'string',
-        description:
-          "What it is to other services, such as `load-balancer`. Controllers before 0.4 don't say.",
-      },
+      kind: { type: 'string', description: 'What it is to other services, such as `load-balancer`.' },
       source: {
         type: 'string',
         enum: ['built-in', 'directory', 'uploaded'],
@@ -4517,11 +4505,7 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
       name: { type: 'string' },
       version: { type: 'string' },
       description: { type: 'string' },
-      kind: {
-        type: 'string',
-        description:
-          "What it is to other services, such as `load-balancer`. Controllers before 0.4 don't say.",
-      },
+      kind: { type: 'string', description: 'What it is to other services, such as `load-balancer`.' },
       source: {
         type: 'string',
         enum: ['built-in', 'directory', 'uploaded'],
@@ -5106,8 +5090,7 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
       services: {
         type: 'array',
         items: { type: 'string' },
-        description:
-          "The services of the spec that the load balancer reaches there. Older controllers don't report it.",
+        description: 'The services of the spec that the load balancer reaches there.',
       },
       state: { type: 'string', enum: ['down', 'draining', 'unknown', 'up'] },
       connections: {
@@ -7057,7 +7040,7 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
         part: {
           $ref: '#/components/schemas/TaskOutputPart',
           description:
-            "The lines after `offset`. Absent: the node is offline or too old, or doesn't have them.",
+            "The lines after `offset`. Absent: the node is offline or outdated, or doesn't have them.",
         },
       },
       required: ['run', 'output'],

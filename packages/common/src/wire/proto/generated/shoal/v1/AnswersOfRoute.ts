@@ -13,7 +13,7 @@ export interface AnswersOfRoute {
    */
   'bodies'?: ({[key: string]: number});
   /**
-   * How long clients waited: counts by step. packages/common defines the steps. Agents before 0.4 leave this and the next two empty.
+   * How long clients waited: counts by step. packages/common defines the steps.
    */
   'waits'?: (number)[];
   'unanswered'?: (_shoal_v1_UnansweredRequests)[];
@@ -38,7 +38,7 @@ export interface AnswersOfRoute__Output {
    */
   'bodies': ({[key: string]: number});
   /**
-   * How long clients waited: counts by step. packages/common defines the steps. Agents before 0.4 leave this and the next two empty.
+   * How long clients waited: counts by step. packages/common defines the steps.
    */
   'waits': (number)[];
   'unanswered': (_shoal_v1_UnansweredRequests__Output)[];

@@ -17,7 +17,7 @@ export interface AnswersWindow {
    */
   'missingFiles'?: (number);
   /**
-   * `errors` by the second in which they began, from the start of the period. Agents before 0.4 leave it empty.
+   * `errors` by the second in which they began, from the start of the period.
    */
   'errorsBySecond'?: (number)[];
   /**
@@ -41,7 +41,7 @@ export interface AnswersWindow__Output {
    */
   'missingFiles': (number);
   /**
-   * `errors` by the second in which they began, from the start of the period. Agents before 0.4 leave it empty.
+   * `errors` by the second in which they began, from the start of the period.
    */
   'errorsBySecond': (number)[];
   /**

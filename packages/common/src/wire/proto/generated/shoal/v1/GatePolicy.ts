@@ -59,7 +59,7 @@ export interface GatePolicy {
    */
   'keepsAvailable'?: (boolean);
   /**
-   * For a rollback: services whose task has run. They keep their new version. Agents of version 0.2 stop them.
+   * For a rollback: services whose task has run. They keep their new version.
    */
   'keepOut'?: (string)[];
   /**
@@ -137,7 +137,7 @@ export interface GatePolicy__Output {
    */
   'keepsAvailable': (boolean);
   /**
-   * For a rollback: services whose task has run. They keep their new version. Agents of version 0.2 stop them.
+   * For a rollback: services whose task has run. They keep their new version.
    */
   'keepOut': (string)[];
   /**

@@ -26,7 +26,7 @@ export interface Hello {
    */
   'leaseSerial'?: (number | string | Long);
   /**
-   * Absent: the agent doesn't understand `ControllerMessage.checkpoint`.
+   * What it has kept of `ControllerMessage.checkpoint`.
    */
   'checkpoint'?: (_shoal_v1_KeptCheckpoint | null);
   /**
@@ -59,7 +59,7 @@ export interface Hello__Output {
    */
   'leaseSerial': (number);
   /**
-   * Absent: the agent doesn't understand `ControllerMessage.checkpoint`.
+   * What it has kept of `ControllerMessage.checkpoint`.
    */
   'checkpoint': (_shoal_v1_KeptCheckpoint__Output | null);
   /**

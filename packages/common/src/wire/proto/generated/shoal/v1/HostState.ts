@@ -23,12 +23,9 @@ export interface HostState {
    * Gossip members that answer this node over TCP, but not over UDP.
    */
   'tcpOnly'?: (string)[];
-  /**
-   * Absent: the agent can't be renamed or readdressed, and doesn't understand `ControllerMessage.host_names`.
-   */
   'naming'?: (_shoal_v1_Naming | null);
   /**
-   * Digest of the `NodeList` that the node has; empty: none. Absent: the agent doesn't understand `ControllerMessage.node_list`.
+   * Digest of the `NodeList` that the node has; empty: none.
    */
   'nodeList'?: (string);
   /**
@@ -39,17 +36,11 @@ export interface HostState {
    * What was wrong with the agent's own files at its start, for people.
    */
   'damagedFiles'?: (string)[];
-  /**
-   * Absent in reports of older agents.
-   */
   'logs'?: (_shoal_v1_LogBacklog | null);
   /**
    * A directory that the agent must write to, but whose file system is read-only.
    */
   'readOnly'?: (string);
-  /**
-   * Absent: the agent doesn't understand `network` in the list of nodes.
-   */
   'network'?: (_shoal_v1_NetworkState | null);
   '_naming'?: "naming";
   '_nodeList'?: "nodeList";
@@ -77,12 +68,9 @@ export interface HostState__Output {
    * Gossip members that answer this node over TCP, but not over UDP.
    */
   'tcpOnly': (string)[];
-  /**
-   * Absent: the agent can't be renamed or readdressed, and doesn't understand `ControllerMessage.host_names`.
-   */
   'naming'?: (_shoal_v1_Naming__Output | null);
   /**
-   * Digest of the `NodeList` that the node has; empty: none. Absent: the agent doesn't understand `ControllerMessage.node_list`.
+   * Digest of the `NodeList` that the node has; empty: none.
    */
   'nodeList'?: (string);
   /**
@@ -93,17 +81,11 @@ export interface HostState__Output {
    * What was wrong with the agent's own files at its start, for people.
    */
   'damagedFiles': (string)[];
-  /**
-   * Absent in reports of older agents.
-   */
   'logs'?: (_shoal_v1_LogBacklog__Output | null);
   /**
    * A directory that the agent must write to, but whose file system is read-only.
    */
   'readOnly'?: (string);
-  /**
-   * Absent: the agent doesn't understand `network` in the list of nodes.
-   */
   'network'?: (_shoal_v1_NetworkState__Output | null);
   '_naming'?: "naming";
   '_nodeList'?: "nodeList";

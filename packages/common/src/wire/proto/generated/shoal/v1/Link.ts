@@ -105,14 +105,14 @@ export interface LinkClient extends grpc.Client {
   fetchUpload(argument: _shoal_v1_UploadRequest, callback: grpc.requestCallback<_shoal_v1_UploadPart__Output>): grpc.ClientUnaryCall;
   
   /**
-   * The Debian packages that the controller serves to hosts like this one. UNIMPLEMENTED counts as none.
+   * The Debian packages that the controller serves to hosts like this one.
    */
   FindPackages(argument: _shoal_v1_PackageQuery, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_shoal_v1_PackageList__Output>): grpc.ClientUnaryCall;
   FindPackages(argument: _shoal_v1_PackageQuery, metadata: grpc.Metadata, callback: grpc.requestCallback<_shoal_v1_PackageList__Output>): grpc.ClientUnaryCall;
   FindPackages(argument: _shoal_v1_PackageQuery, options: grpc.CallOptions, callback: grpc.requestCallback<_shoal_v1_PackageList__Output>): grpc.ClientUnaryCall;
   FindPackages(argument: _shoal_v1_PackageQuery, callback: grpc.requestCallback<_shoal_v1_PackageList__Output>): grpc.ClientUnaryCall;
   /**
-   * The Debian packages that the controller serves to hosts like this one. UNIMPLEMENTED counts as none.
+   * The Debian packages that the controller serves to hosts like this one.
    */
   findPackages(argument: _shoal_v1_PackageQuery, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_shoal_v1_PackageList__Output>): grpc.ClientUnaryCall;
   findPackages(argument: _shoal_v1_PackageQuery, metadata: grpc.Metadata, callback: grpc.requestCallback<_shoal_v1_PackageList__Output>): grpc.ClientUnaryCall;
@@ -211,7 +211,7 @@ export interface LinkHandlers extends grpc.UntypedServiceImplementation {
   FetchUpload: grpc.handleUnaryCall<_shoal_v1_UploadRequest__Output, _shoal_v1_UploadPart>;
   
   /**
-   * The Debian packages that the controller serves to hosts like this one. UNIMPLEMENTED counts as none.
+   * The Debian packages that the controller serves to hosts like this one.
    */
   FindPackages: grpc.handleUnaryCall<_shoal_v1_PackageQuery__Output, _shoal_v1_PackageList>;
   

@@ -5,26 +5,26 @@ import type { LogBlock as _shoal_v1_LogBlock, LogBlock__Output as _shoal_v1_LogB
 
 export interface LogBatch {
   /**
-   * Identity of the agent's spool: random. Sequence numbers are counted within it. Newer agents use another one for the records
+   * Identity of the agent's spool: random. Sequence numbers are counted within it. The agent uses another one for the records
    * of each run, so its first number may be above 1.
    */
   'spoolId'?: (string);
   'records'?: (_shoal_v1_LogRecord)[];
   /**
-   * Only after `Welcome.log_blocks`. Both lists are sorted by sequence number, and their numbers may interleave.
+   * Both lists are sorted by sequence number, and their numbers may interleave.
    */
   'blocks'?: (_shoal_v1_LogBlock)[];
 }
 
 export interface LogBatch__Output {
   /**
-   * Identity of the agent's spool: random. Sequence numbers are counted within it. Newer agents use another one for the records
+   * Identity of the agent's spool: random. Sequence numbers are counted within it. The agent uses another one for the records
    * of each run, so its first number may be above 1.
    */
   'spoolId': (string);
   'records': (_shoal_v1_LogRecord__Output)[];
   /**
-   * Only after `Welcome.log_blocks`. Both lists are sorted by sequence number, and their numbers may interleave.
+   * Both lists are sorted by sequence number, and their numbers may interleave.
    */
   'blocks': (_shoal_v1_LogBlock__Output)[];
 }

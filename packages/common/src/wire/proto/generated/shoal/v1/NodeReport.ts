@@ -60,20 +60,19 @@ export interface NodeReport {
    */
   'draining'?: (string)[];
   /**
-   * What of the manifest in force no longer holds on the host, as it was last looked at. Absent: the agent doesn't look.
+   * What of the manifest in force no longer holds on the host, as it was last looked at.
    */
   'drifts'?: (_shoal_v1_Drifts | null);
   /**
-   * `Offer.attempt` of the offer that failed; 0: the agent doesn't count them.
+   * `Offer.attempt` of the offer that failed.
    */
   'failedAttempt'?: (number);
   /**
    * `Offer.attempt` of the last offer that the agent dealt with since it started: it runs it, it failed, or there was nothing to do. 0: none.
-   * Absent: it doesn't count them.
    */
   'attempt'?: (number);
   /**
-   * How the node stands with its lease; it says the same, shorter, by its gossip tags `tier` and `lease`. Absent: the agent doesn't say.
+   * How the node stands with its lease; it says the same, shorter, by its gossip tags `tier` and `lease`.
    */
   'lease'?: (_shoal_v1_LeaseStatus | null);
   /**
@@ -82,7 +81,7 @@ export interface NodeReport {
    */
   'retry'?: (_shoal_v1_Retry | null);
   /**
-   * Certificates that the services present, those that end first. Absent: the agent doesn't look.
+   * Certificates that the services present, those that end first.
    */
   'certificates'?: (_shoal_v1_Certificates | null);
   /**
@@ -93,9 +92,6 @@ export interface NodeReport {
    * Absent: the agent hasn't checked since it started.
    */
   'updates'?: (_shoal_v1_Updates | null);
-  /**
-   * Absent: the agent doesn't report it.
-   */
   'host'?: (_shoal_v1_HostState | null);
   /**
    * Absent: its services use neither supplied certificates nor challenges.
@@ -165,20 +161,19 @@ export interface NodeReport__Output {
    */
   'draining': (string)[];
   /**
-   * What of the manifest in force no longer holds on the host, as it was last looked at. Absent: the agent doesn't look.
+   * What of the manifest in force no longer holds on the host, as it was last looked at.
    */
   'drifts': (_shoal_v1_Drifts__Output | null);
   /**
-   * `Offer.attempt` of the offer that failed; 0: the agent doesn't count them.
+   * `Offer.attempt` of the offer that failed.
    */
   'failedAttempt': (number);
   /**
    * `Offer.attempt` of the last offer that the agent dealt with since it started: it runs it, it failed, or there was nothing to do. 0: none.
-   * Absent: it doesn't count them.
    */
   'attempt'?: (number);
   /**
-   * How the node stands with its lease; it says the same, shorter, by its gossip tags `tier` and `lease`. Absent: the agent doesn't say.
+   * How the node stands with its lease; it says the same, shorter, by its gossip tags `tier` and `lease`.
    */
   'lease': (_shoal_v1_LeaseStatus__Output | null);
   /**
@@ -187,7 +182,7 @@ export interface NodeReport__Output {
    */
   'retry': (_shoal_v1_Retry__Output | null);
   /**
-   * Certificates that the services present, those that end first. Absent: the agent doesn't look.
+   * Certificates that the services present, those that end first.
    */
   'certificates': (_shoal_v1_Certificates__Output | null);
   /**
@@ -198,9 +193,6 @@ export interface NodeReport__Output {
    * Absent: the agent hasn't checked since it started.
    */
   'updates': (_shoal_v1_Updates__Output | null);
-  /**
-   * Absent: the agent doesn't report it.
-   */
   'host'?: (_shoal_v1_HostState__Output | null);
   /**
    * Absent: its services use neither supplied certificates nor challenges.

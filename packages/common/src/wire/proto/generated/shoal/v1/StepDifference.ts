@@ -13,7 +13,7 @@ export interface StepDifference {
    */
   'problem'?: (string);
   /**
-   * What would be done to the service's process: start, reload, restart or stop. Empty for other steps, and from older agents.
+   * What would be done to the service's process: start, reload, restart or stop. Empty for other steps.
    */
   'action'?: (string);
 }
@@ -30,7 +30,7 @@ export interface StepDifference__Output {
    */
   'problem': (string);
   /**
-   * What would be done to the service's process: start, reload, restart or stop. Empty for other steps, and from older agents.
+   * What would be done to the service's process: start, reload, restart or stop. Empty for other steps.
    */
   'action': (string);
 }

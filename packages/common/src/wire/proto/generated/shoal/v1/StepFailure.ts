@@ -31,11 +31,11 @@ export interface StepFailure {
    */
   'lastingSteps'?: (string)[];
   /**
-   * A service that didn't work after the rollback. It doesn't make `undone` false. Agents before 0.4 don't check that.
+   * A service that didn't work after the rollback. It doesn't make `undone` false.
    */
   'rollbackFailure'?: (_shoal_v1_RollbackFailure | null);
   /**
-   * The message as codes: the root cause first, then what followed from it, and advice. Agents before 0.4 send none.
+   * The message as codes: the root cause first, then what followed from it, and advice.
    */
   'parts'?: (_shoal_v1_FailurePart)[];
   '_rollbackFailure'?: "rollbackFailure";
@@ -69,11 +69,11 @@ export interface StepFailure__Output {
    */
   'lastingSteps': (string)[];
   /**
-   * A service that didn't work after the rollback. It doesn't make `undone` false. Agents before 0.4 don't check that.
+   * A service that didn't work after the rollback. It doesn't make `undone` false.
    */
   'rollbackFailure'?: (_shoal_v1_RollbackFailure__Output | null);
   /**
-   * The message as codes: the root cause first, then what followed from it, and advice. Agents before 0.4 send none.
+   * The message as codes: the root cause first, then what followed from it, and advice.
    */
   'parts': (_shoal_v1_FailurePart__Output)[];
   '_rollbackFailure'?: "rollbackFailure";

@@ -31,7 +31,7 @@ export interface TrafficCounts {
   'buckets'?: (number)[];
   'bucketCounts'?: (number)[];
   /**
-   * Requests that were answered with 1xx, 2xx, 3xx and 4xx, in this order; `errors` has 5xx. Empty: the agent doesn't count them.
+   * Requests that were answered with 1xx, 2xx, 3xx and 4xx, in this order; `errors` has 5xx.
    */
   'statusClasses'?: (number)[];
 }
@@ -66,7 +66,7 @@ export interface TrafficCounts__Output {
   'buckets': (number)[];
   'bucketCounts': (number)[];
   /**
-   * Requests that were answered with 1xx, 2xx, 3xx and 4xx, in this order; `errors` has 5xx. Empty: the agent doesn't count them.
+   * Requests that were answered with 1xx, 2xx, 3xx and 4xx, in this order; `errors` has 5xx.
    */
   'statusClasses': (number)[];
 }

@@ -16,12 +16,9 @@ export interface Welcome {
    * The controller finds the fields of log lines with these parsers itself: see `LogRecord.parser`.
    */
   'logParsers'?: (string)[];
-  /**
-   * Absent: the controller was rolled back to a version without `NodeList`, so the node drops its list.
-   */
   'sendsNodeList'?: (boolean);
   /**
-   * The controller accepts `LogBatch.blocks`.
+   * Both are always true. Without them, an agent of 0.4.0 or older sends its logs uncompressed, and drops its list of nodes.
    */
   'logBlocks'?: (boolean);
   '_logBlocks'?: "logBlocks";
@@ -43,12 +40,9 @@ export interface Welcome__Output {
    * The controller finds the fields of log lines with these parsers itself: see `LogRecord.parser`.
    */
   'logParsers': (string)[];
-  /**
-   * Absent: the controller was rolled back to a version without `NodeList`, so the node drops its list.
-   */
   'sendsNodeList'?: (boolean);
   /**
-   * The controller accepts `LogBatch.blocks`.
+   * Both are always true. Without them, an agent of 0.4.0 or older sends its logs uncompressed, and drops its list of nodes.
    */
   'logBlocks'?: (boolean);
   '_logBlocks'?: "logBlocks";
