@@ -10,7 +10,7 @@ import { until } from '@shoal/common/testing/until';
 import t, { type Test } from 'tap';
 import { temporaryDirectory } from '../demo.js';
 import { releasedCommits, releasedProgram } from './released-program.js';
-import { startRole } from './start-role.js';
+import { type StartedRole, startRole } from './start-role.js';
 
 // The real agents of earlier releases under this controller. The lab has their upgrade, which needs packages.
 
@@ -23,7 +23,7 @@ const waitFor = (what: string, condition: () => Promise<unknown>) =>
 async function createCluster(t: Test) {
   const [directory, network] = [await temporaryDirectory(t), await ownNetwork('127.91')];
   const credentials = ['--credentials', join(directory, 'controller/admin-credentials.json')];
-  const stops = new Map<string, () => Promise<void>>();
+  const roles = new Map<string, StartedRole>();
   let [command, token] = ['', ''];
   const shoal = async (...args: string[]): Promise<string> => {
     const { stdout, stderr } = await promisify(execFile)(process.execPath, [
@@ -34,12 +34,13 @@ async function createCluster(t: Test) {
     return args.includes('--json') || args[0] === 'token' ? stdout : stdout + stderr;
   };
   const restart = async (name: string, program: string, role: string, config: object): Promise<void> => {
-    await stops.get(name)?.();
-    stops.set(name, await startRole(t, program, role, join(directory, name), config));
+    await roles.get(name)?.stop();
+    roles.set(name, await startRole(t, program, role, join(directory, name), config));
   };
   const node = async (name = 'node1') => JSON.parse(await shoal('node', 'show', name, '--json')) as NodeView;
   return {
     directory,
+    roles,
     shoal,
     node,
     async runController(program: string): Promise<void> {
@@ -88,7 +89,7 @@ const rollout = { watch: '0s', gate: { observe: '0s' } };
 
 t.test('an agent of the last release under this controller', { skip }, async (t) => {
   const old = await releasedProgram(releasedCommits['0.4.0']);
-  const { directory, shoal, node, runController, runAgent, isLinked, apply, setSecret, answer } =
+  const { directory, roles, shoal, node, runController, runAgent, isLinked, apply, setSecret, answer } =
     await createCluster(t);
   const specWith = (more: object = {}) => ({
     rollout,
@@ -159,7 +160,14 @@ t.test('an agent of the last release under this controller', { skip }, async (t)
   });
 
   await t.test('no other old agent can join, and it learns of nodes that join and leave', async (t) => {
-    await t.rejects(runAgent(3, old), { message: /node3 can't join: its agent has version 0\.4\.0/ });
+    await runAgent(3, old);
+    const log = async () => roles.get('node3')?.output() ?? '';
+    await waitFor('the refusal', async () => (await log()).includes('rejected the enrollment'));
+    t.match(
+      await log(),
+      `node3 can't join: its agent has version ${previousRelease}, and the controller ${version}`,
+    );
+    await roles.get('node3')?.stop();
     const isListed = async () =>
       (await readFile(join(directory, 'node1/node-list.json'), 'utf8')).includes('node2');
     await runAgent(2, current);

@@ -7,14 +7,20 @@ import { ended } from '../demo.js';
 
 const blueprints = [join(import.meta.dirname, '../../../examples/blueprints')];
 
-/** Starts a controller or an agent of any version, which stops with the test. Returns a function that stops it sooner. */
+export interface StartedRole {
+  /** Its log so far. */
+  output(): string;
+  stop(): Promise<void>;
+}
+
+/** Starts a controller or an agent of any version, which stops with the test. */
 export async function startRole(
   t: Test,
   program: string,
   role: string,
   dataDir: string,
   config: object,
-): Promise<() => Promise<void>> {
+): Promise<StartedRole> {
   const file = `${dataDir}.yaml`;
   await writeFile(file, JSON.stringify({ dataDir, blueprints, ...config }));
   const child = spawn(process.execPath, [program, role, 'run', '--config', file]);
@@ -30,5 +36,5 @@ export async function startRole(
     if (child.exitCode !== null) throw new Error(output);
     return output.includes(`"${role} started"`);
   });
-  return stop;
+  return { output: () => output, stop };
 }

@@ -121,7 +121,7 @@
 
 - heading: "### Traffic in Prometheus"
   metrics:
-    shoal_traffic_requests_total{node,service,status}: Requests by status class, `1xx` to `5xx`. Older agents report only `5xx`; their other requests are `unknown`.
+    shoal_traffic_requests_total{node,service,status}: Requests by status class, `1xx` to `5xx`. Requests whose class an outdated agent doesn't report are `unknown`.
     shoal_traffic_backend_requests_total{node,service,backend,status}: Requests passed on to a backend, by its answer; `5xx` includes no answer. Each retry counts.
     shoal_traffic_request_seconds{service}: "Histogram: duration of requests, from 1 ms to 30 s. Bounds are accurate to 4 %, the sum to 2 %."
     shoal_traffic_backend_request_seconds{service,backend}: "Histogram: duration of requests, by the backend that was tried last."

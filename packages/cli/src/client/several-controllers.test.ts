@@ -21,6 +21,8 @@ t.test('admin-credentials.json outlives its controller, and a lost commit happen
     t.throws(() => parseCredentials(JSON.stringify({ ...credentials, otherControllers }), 'file'), invalid);
   const client = connect(credentials);
   t.teardown(() => client.close());
+  const tooOld = { name: 'ShoalError', message: /^The controller is too old/, hint: /shoal upgrade/ };
+  await t.rejects(client.call('later.get' as 'status.get', {}), tooOld, 'an operation of a later release');
 
   for (const [index, isCommitted] of [true, false].entries()) {
     const { specChanges } = (await controllers.leader()).parts;

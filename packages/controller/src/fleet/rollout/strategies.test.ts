@@ -2,7 +2,6 @@ import type { RolloutPolicy } from '@shoal/common';
 import t from 'tap';
 import { advance } from './machine.js';
 import { attentionNotice } from './notice.js';
-import { turnOf } from './overlap.js';
 import type { RolloutState } from './state.js';
 import { withTurn } from './state.js';
 import { rolloutView } from './view.js';
@@ -385,17 +384,4 @@ t.test("a canary that promotes itself can wait for its turn, and that time doesn
   t.match(rolloutView(world.settle(waiting)), { status: 'running', message: 'Queued.', deadlineAt: null });
   const next = world.settle(withTurn(waiting, '', world.at));
   t.same([under(next), next.deadlineAt], [['n1'], world.at + 540_000]);
-});
-
-t.test('the fix of a refused version passes the limit, because others may be waiting for it', async (t) => {
-  const of = (revision: number, service: string) => ({
-    ...worldOf(2).begin(),
-    revision,
-    services: [service],
-  });
-  const current = [{ ...of(2, 'shop'), status: 'failed' as const, migrated: ['shop'] }, of(3, 'blog')];
-  t.same(
-    ['shop', 'wiki'].map((service) => turnOf(of(4, service), current, 1).behind),
-    [[], [3]],
-  );
 });

@@ -50,7 +50,7 @@ function obstacle(shop: (revision: number) => object, { others, onB, isOld, unco
       ask,
       places: () => places,
       place: (name: string) => places.find((one) => one.name === name),
-      connection: () => ({ can: () => true }),
+      connection: () => ({}),
       measured: () => null,
     },
     manifests: { at },

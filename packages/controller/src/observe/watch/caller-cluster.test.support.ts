@@ -85,7 +85,6 @@ export class CallerCluster {
       services: this.#statuses.get(node),
     });
     const session = (node: string) => ({
-      can: () => true,
       ask: {
         request: async (_name: string, request: Partial<AnswersRequest__Output>) =>
           this.#answers(node, request),

@@ -3,14 +3,14 @@ import { askPools, balancerUsage, checkDrain, PoolJoins, type PoolNodes } from '
 import type { Topology } from './topology.js';
 
 interface Balancer {
-  readonly agent?: 'offline' | 'old' | 'frozen';
+  readonly agent?: 'offline' | 'frozen';
   /** Default: it has no pool. */
   readonly hosts?: readonly string[];
   readonly state?: string;
   readonly stopped?: boolean;
   /** It isn't running this yet. */
   readonly convergingHash?: string;
-  /** The states of its services in revisions. Default: its agent is too old to report them. */
+  /** The states of its services in revisions. Default: its agent reports none. */
   readonly changes?: Record<string, string>;
   /** What the proxy of the caller `shop` on this node uses. Default: it doesn't run there. */
   readonly calls?: readonly string[];
@@ -46,7 +46,7 @@ function cluster(balancers: Record<string, Balancer>, draining: string[] = [], h
         if (agent === 'frozen') throw new Error('timeout');
         return { exists: hosts !== undefined, hosts: hosts ?? [], idleConnections: 2 };
       };
-      return agent === 'offline' ? null : { can: () => agent !== 'old', ask: { pool } };
+      return agent === 'offline' ? null : { ask: { pool } };
     },
   } as unknown as PoolNodes;
   const pools: object[] = [{ balancer: 'lb', service: 'web', port: 80 }];
@@ -75,7 +75,6 @@ t.test("only a load balancer's own answer confirms its backends", async (t) => {
     [{ hosts: [], state: 'converging' }, 'changing'],
     [{ state: 'gating' }, 'changing'],
     [{ agent: 'offline' }, 'unknown'],
-    [{ agent: 'old' }, 'unknown'],
     [{ agent: 'frozen' }, 'unknown'],
     [{ hosts, stopped: true }, ''],
     [{}, ''],
@@ -160,7 +159,6 @@ t.test(
       { hosts, convergingHash: 'next' },
       { ...done, state: 'gating' },
       { agent: 'offline' },
-      { agent: 'old' },
       { agent: 'frozen' },
     ];
     for (const b of doubtful) t.notOk((await cluster({ a: done, b }).drain()).confirmed, JSON.stringify(b));

@@ -6,7 +6,7 @@ import { OfferedDocuments } from './offered-document.js';
 const signed = (text: string) => ({ payload: Buffer.from(text), signature: Buffer.alloc(64) });
 
 function compiled(node: string, content: Buffer): CompiledManifest {
-  return { manifest: { node } as Manifest, hash: `hash of ${content.length}`, content };
+  return { manifest: { node, revision: 1 } as Manifest, hash: `hash of ${content.length}`, content };
 }
 
 t.test('a large manifest is compressed once for all nodes, with a head for each', async (t) => {
