@@ -14,7 +14,7 @@ import { clientOf, logger, network, opened, releases } from './released-data.js'
 
 // A program that follows the manual of the last release keeps working. That release made the lists in its folder.
 
-const [, , , , lastRelease] = releases;
+const lastRelease = releases.at(-1) ?? releases[0];
 
 async function textOf(name: string): Promise<string> {
   const content = await readFile(join(root, 'test/integration/released', lastRelease.commit, name));
