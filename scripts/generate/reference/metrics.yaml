@@ -90,8 +90,8 @@
     - WebSockets, event streams, NDJSON, audio and video count as requests when they end, but have no latency. Neither have
       gRPC calls of over a second, unless the method's first 20 calls were all shorter. Except for WebSockets, this needs
       the field `contentType`, which `haproxy` and `nginx-lb` log.
-    - The other requests are counted by status class: 2xx (with 1xx), 3xx and 4xx. Requests that an older version counted or
-      stored have no class: `?` in the CLI, *unknown* in the console. The shares of the classes leave those requests out.
+    - The other requests are counted by status class: 2xx (with 1xx), 3xx and 4xx. Requests that were counted without their
+      class show as `?` in the CLI, and as *unknown* in the console. The shares of the classes leave those requests out.
     - Percentiles are those of all requests together, not means of the nodes' percentiles, and accurate to 2 %.
     - Latencies that are shorter than the log can show are `< 1 ms`, and 0 in the API.
     - Each service has up to 200 names of routes, backends and clients at a time. Further ones are added up as `other`.

@@ -157,7 +157,7 @@ Services:
   spec-misread:
     shows: ["… has settings that may have no effect, because a // or /* comment was read as part of them: …"]
     means: >-
-      Shoal 0.3.0 and earlier read a comment in JSON as part of the key or value next to it. The service runs without
+      In the stored revision, a comment in JSON is part of the key or value next to it. The service runs without
       that setting, which can be an endpoint's token check.
     remedy: >-
       Remove the comments, check the plan, and apply the spec again. A JSON file that you load with `!include` can keep
@@ -397,7 +397,7 @@ Certificates and keys:
     remedy: Run `shoal certificate show NAME` for each node's error. Fix the host, or add files that the service accepts.
   certificate-short-lived:
     shows: ["Certificate … lasts 30 days, so its services may stop after 10 days without the controller"]
-    means: This certificate from the cluster's CA still has the default lifetime of Shoal 0.2.0.
+    means: This certificate from the cluster's CA has a lifetime of 30 days, which nobody chose.
     remedy: Run the command in the notice to extend it to 400 days. To keep 30 days and end the notice, add `--days 30`.
   ca-expiring:
     shows: ["The cluster's CA |expires| on …", "The CA for services |expires| on …"]

@@ -108,7 +108,7 @@
   warnings:
     no replica confirms writes, so there is no failover: The primary has no synchronous replica. See why with `shoal service run SERVICE status`, and start or rebuild a replica.
     no replica in another location confirms writes: A replica beside the primary has stepped in. Start or rebuild a replica in another location, which then takes over by itself.
-    the synchronous replica may be in the primary's location: The service was created before `postgresql@1.3.0`. Set `synchronousReplica` to `other-site`, so that it survives the loss of a location, or to `any-site` to keep its writes as fast as they are.
+    the synchronous replica may be in the primary's location: The service was created by a blueprint without this parameter. Set `synchronousReplica` to `other-site`, so that it survives the loss of a location, or to `any-site` to keep its writes as fast as they are.
     since force-quorum, the service runs without: These nodes haven't joined the new generation. Start them where they can reach the others, or replace them in `nodes`.
     data that the service may lack since force-quorum is kept in: The node has set its former data aside. Copy what you need from it, then delete the folder.
     WAL can't be written to the backup repository: New changes aren't backed up, and pile up on the primary's disk. Check the repository's address, keys and space.
