@@ -20,11 +20,6 @@ export function isReleasedInvalidConfig(message: string): boolean {
   return /^the new .+ is invalid: /.test(message);
 }
 
-/** Whether the cause of a maintenance run without `failedNode` quotes this node. */
-export function isReleasedCauseOf(node: string, cause: string): boolean {
-  return cause.startsWith(`${node}:`);
-}
-
 /** Replaces each error of a failed rollback in a failure without codes. */
 export function replaceReleasedRollbackErrors(
   message: string,

@@ -135,7 +135,7 @@ export class Commits {
     await this.#deps.scopes.checkOwned(asWritten(decided), owned, actor);
     const uploads = [...new Set(uploadUses(content).flatMap(({ sha256 }) => sha256 ?? []))];
     const { sent = input.spec } = input;
-    const record: RevisionRecord = {
+    const record: Omit<RevisionRecord, 'summary'> = {
       number: latest + 1,
       createdAt: now(),
       author: actor.name,
@@ -290,7 +290,7 @@ export class Commits {
    * Whether the change is identical to the newest revision, and that one is running or being rolled out. A
    * failed revision can be applied again.
    */
-  async #isSame(record: RevisionRecord, latest: number): Promise<boolean> {
+  async #isSame(record: Omit<RevisionRecord, 'summary'>, latest: number): Promise<boolean> {
     if (latest === 0 || this.#deps.rollouts.wanted !== latest) return false;
     const newest = await this.#deps.revisions.record(latest);
     const same = Object.entries(record.blueprints).every(([name, hash]) => newest.blueprints[name] === hash);

@@ -7,6 +7,8 @@ import { keys } from '../base/store/keys.js';
 import { admin, agents, apply, blueprint, ended, fixture, start } from '../controller.test.support.js';
 import { tasksIn } from '../fleet/tasks/rollout-tasks.js';
 import { begunRun } from '../fleet/tasks/run-record.js';
+import { completeRevisions } from '../recovery/migrations/revisions.js';
+import { completeRollouts } from '../recovery/migrations/rollouts.js';
 import type { FakeAgent } from '../serve/link/fake-agent.test.support.js';
 
 const owner = (service: string): Actor => ({
@@ -322,6 +324,8 @@ t.test('the history includes revisions of earlier versions, and is searched in p
     await c.store.transact({
       writes: [putJson(key, { ...(await read(key)), services: undefined, summary: undefined })],
     });
+  await completeRevisions(c.store);
+  await completeRollouts(c.store);
   t.same(await list(), whole);
   t.match(await list({ before: (await list({ limit: 1 })).next }), {
     releases: [{ revision: 2 }, { revision: 1 }],

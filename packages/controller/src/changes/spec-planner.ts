@@ -300,7 +300,7 @@ export class SpecPlanner {
     if (subset && subset.revision !== rollouts.wanted)
       return { owned: subset.services, isPartial: true, warnings };
     await scopes.checkOwned(asWritten(content), owned, actor);
-    const isOpen = ({ status, undone, services = [] }: RolloutState): boolean =>
+    const isOpen = ({ status, undone, services }: RolloutState): boolean =>
       status !== 'succeeded' && !undone && services.some((name) => !owned.includes(name));
     return { owned, warnings, isPartial: only !== undefined || rollouts.current.some(isOpen) };
   }

@@ -206,7 +206,7 @@ export class SpecResolver {
     if (subset || found.length === 0) return found;
     // A spec asks for them if it only reverts the refused change in the newest revision.
     const inNewest = await downgradesIn(await manifests.content(rollouts.head.latest), others, this.#deps);
-    const isRevert = services.every((name) => found.some(({ rollout }) => rollout.services?.includes(name)));
+    const isRevert = services.every((name) => found.some(({ rollout }) => rollout.services.includes(name)));
     return isRevert ? found.filter((one) => inNewest.some(({ service }) => service === one.service)) : found;
   }
 

@@ -9,6 +9,8 @@ import {
   sealText,
   verifyDocument,
 } from '@shoal/common';
+import { decodeJson } from '../base/store/json.js';
+import { migrateCopy, storeFormat } from './migrations/migrate-store.js';
 import { Snapshot } from './snapshot.js';
 
 /** Identifies a state of the controller's data. Revision numbers can't: they are used again after a restore. */
@@ -63,9 +65,7 @@ export interface StateCopy {
 }
 
 const purpose = 'shoal state copy';
-/** The last store format that changed what a `Snapshot` holds. Copies with another number can't be opened. */
-const copyFormat = 1;
-const context = [purpose, String(copyFormat)];
+const context = [purpose, '1'];
 
 /** Every backup of the cluster has the signing key, and no node does. */
 function copyKey({ privateKeyPem }: SigningKey): Buffer {
@@ -74,13 +74,24 @@ function copyKey({ privateKeyPem }: SigningKey): Buffer {
 
 /** Compresses and encrypts a copy, so that nodes can neither read nor change it. */
 export async function sealCopy(copy: StateCopy, key: SigningKey): Promise<Buffer> {
-  const packed = await promisify(gzip)(JSON.stringify({ ...copy, snapshot: [...copy.snapshot] }));
+  const packed = await promisify(gzip)(
+    JSON.stringify({ ...copy, format: storeFormat, snapshot: [...copy.snapshot] }),
+  );
   return sealText(packed.toString('base64'), copyKey(key), context);
 }
 
-/** @throws ShoalError `permission_denied` if it was altered, or comes from another cluster */
+/**
+ * Opens a copy, and converts it to this version's format.
+ * @throws ShoalError `permission_denied` if it was altered, or comes from another cluster; `store-format-newer`
+ */
 export async function openCopy(sealed: Buffer, key: SigningKey): Promise<StateCopy> {
   const packed = Buffer.from(openText(sealed, copyKey(key), context, 'The copy'), 'base64');
-  const copy = JSON.parse((await promisify(gunzip)(packed)).toString()) as StateCopy;
-  return { ...copy, snapshot: new Snapshot(copy.snapshot) };
+  const { format, ...copy } = JSON.parse((await promisify(gunzip)(packed)).toString()) as StateCopy & {
+    format?: number;
+  };
+  const store = await new Snapshot(copy.snapshot).toStore();
+  await migrateCopy(store, format);
+  const snapshot = new Snapshot();
+  for await (const entry of store.snapshot()) snapshot.set(entry.key, decodeJson(entry));
+  return { ...copy, snapshot };
 }

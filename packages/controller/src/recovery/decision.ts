@@ -14,6 +14,7 @@ import type { Target } from '../fleet/nodes/targets.js';
 import { policyOf } from '../fleet/rollout/policy.js';
 import { beginRollout } from '../fleet/rollout/state.js';
 import type { Header } from '../fleet/rollout/stored.js';
+import { servicesChangedIn } from '../fleet/rollout/stored-services.js';
 import type { NodeRecord } from '../records/cluster/node-record.js';
 import type { RevisionRecord } from '../records/manifests/revisions.js';
 import { type CheckpointMark, includes, type StateCopy } from './checkpoint.js';
@@ -193,6 +194,7 @@ async function commit(
   const policy = policyOf((await parseSpecAsync(record.spec, record.file)).rollout);
   const { nodes: _, ...begun } = beginRollout({ revision, from, at, policy });
   next.set(keys.revision(revision), { ...record, basedOn: next.head.latest });
-  next.set(keys.rollout(revision), { ...begun, status, pausedAt: status === 'paused' ? at : null });
+  const services = await servicesChangedIn(await next.toStore(), begun);
+  next.set(keys.rollout(revision), { ...begun, services, status, pausedAt: status === 'paused' ? at : null });
   next.set(keys.head, { latest: revision, active: next.head.active });
 }

@@ -53,7 +53,10 @@ t.test('the spec of a backup is applied with the names that the nodes have now',
     new Snapshot([
       [keys.node(name), { name, enrolledAt: 5, certificates: [], ...more }],
       [keys.head, { latest: number, active: number }],
-      [keys.revision(number), { number, createdAt: number, spec: spec(name), file: 'cluster.yaml' }],
+      [
+        keys.revision(number),
+        { number, createdAt: number, spec: spec(name), file: 'cluster.yaml', blueprints: {} },
+      ],
     ]);
   const mark = { kind: 'checkpoint', run: 'x', at: 2, revision: 2, digest: '' } as const;
   const copy = { mark, history: {}, snapshot: side('b', 2, { formerNames: [{ name: 'a', until: 1 }] }) };

@@ -10,6 +10,9 @@ const stored: MeasuredState = {
   state: 'idle',
   convergingHash: '',
   services: [],
+  draining: [],
+  drifts: [],
+  lease: null,
   gossipKeys: { primary: 'k1', held: ['k1'] },
 };
 const changed = { ...stored, runningHash: 'two', runningRevision: 2, attempt: 2 };

@@ -1,6 +1,7 @@
 import { sha256 } from '@shoal/common';
-import { decodeJson, getJson, pagesUnder } from '../base/store/json.js';
+import { decodeJson, getJson, pagesUnder, putJson } from '../base/store/json.js';
 import { keys } from '../base/store/keys.js';
+import { MemoryStore } from '../base/store/memory-store.js';
 import type { Store } from '../base/store/store.js';
 import type { KeyRing } from '../fleet/gossip-keys/ring.js';
 import type { DrainRequest } from '../fleet/nodes/drain-requests.js';
@@ -47,6 +48,13 @@ export class Snapshot extends Map<string, unknown> {
 
   under<T>(prefix: string): T[] {
     return this.keysUnder(prefix).map((key) => this.get(key) as T);
+  }
+
+  /** Its values in a store of their own. */
+  async toStore(): Promise<Store> {
+    const store = new MemoryStore();
+    await store.transact({ writes: [...this].map(([key, value]) => putJson(key, value)) });
+    return store;
   }
 
   get head(): Head {

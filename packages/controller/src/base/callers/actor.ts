@@ -7,7 +7,7 @@ export interface Actor extends ProgramRights {
   readonly door: 'grpc' | 'http' | 'controller';
   /** The client's IP address. */
   readonly address?: string;
-  /** Differs for a later user or token of the same name. Absent for tokens from before 0.3.0. */
+  /** Differs for a later user or token of the same name. Absent for callers that are neither. */
   readonly accountId?: string | undefined;
   /** What proved the identity. The id is no secret. */
   readonly credential?: { readonly kind: CredentialKind; readonly id: string };

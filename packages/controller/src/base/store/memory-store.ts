@@ -8,7 +8,7 @@ function compareBytes(a: string, b: string): number {
   return Buffer.compare(Buffer.from(a), Buffer.from(b));
 }
 
-/** A `Store` in memory, for tests and as the simplest example of the contract. */
+/** A `Store` in memory, for a node's copy of the state and for tests. */
 export class MemoryStore implements Store {
   readonly #entries = new Map<string, Entry>();
   readonly #log = new ChangeLog(0);

@@ -245,8 +245,7 @@ export class InstanceMover {
         const overlapping = this.#overlapping(services);
         const why = await this.#obstacle(move, services, overlapping);
         if (why !== undefined) held.set(move.service, why);
-        for (const name of [move.service, ...overlapping.flatMap((one) => one.services ?? [])])
-          only.add(name);
+        for (const name of [move.service, ...overlapping.flatMap((one) => one.services)]) only.add(name);
       }
       if (!next.moves.some(({ service }) => held.has(service)))
         return { ...next, placement: placementAfter(next.moves), only: [...only], held };

@@ -51,7 +51,7 @@ async function formerOwner(
   if (!(await rollouts.changes.leftovers()).includes(service)) return undefined;
   for (let revision = rollouts.head.latest; revision > rollouts.activeOf(service); revision -= 1) {
     const state = await rollouts.read(revision);
-    if (state?.services?.includes(service) && !state.queued) return state;
+    if (state?.services.includes(service) && !state.queued) return state;
   }
   return undefined;
 }

@@ -26,7 +26,7 @@ export async function caughtUp(
         number,
         author,
         createdAt,
-        ...(door && { door }),
+        door,
         ...(isUpdate && { isUpdate }),
       })),
     );

@@ -14,7 +14,7 @@ import {
 
 const quiet: ClusterChanges = { revisions: [], outcome: undefined, restored: undefined };
 const failed: Outcome = { status: 'failed', text: 'It broke' };
-const byHand = { ...quiet, revisions: [{ number: 7, author: 'ann', createdAt: 70 }] };
+const byHand = { ...quiet, revisions: [{ number: 7, author: 'ann', door: 'http' as const, createdAt: 70 }] };
 const database = [{ service: 'db', hasData: true }];
 
 function commit(id: string, services: Record<string, string>, rest = ''): Candidate & { content: Content } {
@@ -197,7 +197,7 @@ t.test("revisions of people and restored backups pause, and the controller's own
   t.equal(verdict(withApproval(paused, 'next', 'paused'), next), 'paused');
   const moved = withClusterChanges(running, {
     ...quiet,
-    revisions: [{ number: 2, author: 'controller', createdAt: 1 }],
+    revisions: [{ number: 2, author: 'controller', door: 'controller', createdAt: 1 }],
   });
   t.match(moved, { paused: null, seen: 2, isChanged: false });
   const backup = { ...quiet, restored: { at: 5, by: 'root' } };

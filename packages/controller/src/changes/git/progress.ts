@@ -15,7 +15,7 @@ export interface Attempt extends Pick<Content, 'hash' | 'rest'> {
   readonly revision: number;
   /** Hashes of the services that it changed; empty for those that it removed. */
   readonly changed: Content['services'];
-  /** The services that its rollout owned. Absent: none, too many, or it is from version 0.3. */
+  /** The services that its rollout owned. Absent: none, too many, or unknown. */
   readonly owned?: readonly string[];
   readonly outcome: Outcome;
   /** The revisions of earlier attempts that it contains, but left to their own rollouts, or failed. Absent: none. */

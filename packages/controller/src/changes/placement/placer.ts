@@ -152,7 +152,7 @@ export class Placer {
     if (revision === 0) return { before: new Map(), coming: new Map(), versionOf: () => undefined };
     const { spec, written = spec, placement = {}, blueprints } = await manifests.content(revision);
     const renamed = renamedSince(nodes.places(), revision);
-    const changing = new Set(rollouts.running.flatMap(({ services = [] }) => services));
+    const changing = new Set(rollouts.running.flatMap(({ services }) => services));
     const coming = Object.entries(placement)
       .filter(([service]) => changing.has(service))
       .map(([service, chosen]) => [service, chosen.map((node) => renamed.get(node) ?? node)] as const);

@@ -16,15 +16,14 @@ import type { Rollouts } from '../../fleet/rollout/rollouts.js';
 import { type Header, readRollout } from '../../fleet/rollout/stored.js';
 import type { RevisionRecord } from '../../records/manifests/revisions.js';
 import { scopedRollout } from '../scopes/scoped-views.js';
-import { type RevisionWithSpec, summarizeRevision } from '../summarize-revision.js';
 
 export interface ReleaseHistoryDeps {
   readonly store: Store;
   readonly rollouts: Pick<Rollouts, 'view'>;
 }
 
-/** For one page: how many rollouts are searched, and how many specs of earlier versions are compared. */
-const most = { searched: 2000, compared: 50 };
+/** How many rollouts are searched for one page. */
+const mostSearched = 2000;
 /** How many entries a cache has. */
 const cached = 10_000;
 
@@ -57,8 +56,6 @@ function remember<K, V>(cache: Map<K, V>, key: K, value: V): V {
 /** Finds the revisions that changed a service. */
 export class ReleaseHistory {
   readonly #deps: ReleaseHistoryDeps;
-  /** By revision, for rollouts of earlier versions, which don't name their services. */
-  readonly #services = new Map<number, readonly string[]>();
   /** By revision and service. */
   readonly #sources = new Map<string, string>();
 
@@ -70,14 +67,12 @@ export class ReleaseHistory {
   async page(service: string, limit: number, before?: number): Promise<{ found: Header[]; next?: number }> {
     const range = { reverse: true, limit: 100, ...(before && { after: keys.rollout(before) }) };
     const found: Header[] = [];
-    const left = { ...most };
+    let left = mostSearched;
     for await (const page of pagesUnder(this.#deps.store, keys.rollouts, range)) {
       for (const header of page.map(decodeJson<Header>)) {
-        const { revision } = header;
-        if (left.searched === 0 || left.compared === 0) return { found, next: revision + 1 };
-        left.searched -= 1;
-        const services =
-          header.services ?? this.#services.get(revision) ?? (await this.#changedBy(header, left));
+        const { revision, services } = header;
+        if (left === 0) return { found, next: revision + 1 };
+        left -= 1;
         if (!services.includes(service)) continue;
         if (found.length === limit) return { found, next: revision + 1 };
         found.push(header);
@@ -119,18 +114,4 @@ export class ReleaseHistory {
   async record(revision: number): Promise<RevisionRecord | undefined> {
     return (await getJson<RevisionRecord>(this.#deps.store, keys.revision(revision)))?.value;
   }
-
-  async #changedBy({ revision, from }: Header, left: { compared: number }): Promise<readonly string[]> {
-    const record = await this.record(revision);
-    if (record === undefined) return [];
-    if (record.summary) return remember(this.#services, revision, record.summary.services);
-    left.compared -= 1;
-    const before = await this.record(from);
-    const { services } = summarizeRevision(before && (await parsed(before)), await parsed(record));
-    return remember(this.#services, revision, services);
-  }
-}
-
-async function parsed(record: RevisionRecord): Promise<RevisionWithSpec> {
-  return { ...record, spec: await parseSpecAsync(record.spec, record.file) };
 }

@@ -1,6 +1,5 @@
 import {
   type FailureView,
-  isReleasedCauseOf,
   type MaintenanceRunView,
   type NodeView,
   noticeText,
@@ -85,7 +84,7 @@ export function scopedRollout(rollout: RolloutView, scope: ResolvedScope, mayAct
 /** A maintenance run with the progress of all hosts, but only the messages in the scope. */
 export function scopedRun(run: MaintenanceRunView, scope: ResolvedScope): MaintenanceRunView {
   const has = (node: string) => scope.has(node, run.kind === 'service' ? run.params['service'] : undefined);
-  const { cause, failedNode = run.nodes.find(({ node }) => isReleasedCauseOf(node, cause))?.node } = run;
+  const { cause, failedNode } = run;
   return {
     ...run,
     cause: failedNode === undefined || has(failedNode) ? cause : hidden,

@@ -165,7 +165,7 @@ export class Releases {
   #revisionOf(service: string): number {
     const { rollouts } = this.#deps;
     const isQueued = rollouts.current.some(
-      (one) => one.queued && one.endedAt === null && one.services?.includes(service),
+      (one) => one.queued && one.endedAt === null && one.services.includes(service),
     );
     return (isQueued ? undefined : leftRelease(rollouts, service)?.revision) ?? rollouts.wanted;
   }
@@ -174,7 +174,7 @@ export class Releases {
   async #services(scope: Scope | undefined): Promise<Spec['services']> {
     const { rollouts } = this.#deps;
     const services = { ...(await this.#content(rollouts.wanted)).spec.services };
-    for (const name of rollouts.current.flatMap((one) => one.services ?? [])) {
+    for (const name of rollouts.current.flatMap((one) => one.services)) {
       const service = (await this.#content(this.#revisionOf(name))).spec.services[name];
       if (service && scopeListHas(scope?.services, name)) services[name] = service;
     }

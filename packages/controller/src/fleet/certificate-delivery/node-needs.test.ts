@@ -9,8 +9,8 @@ t.test(
     targets.head = { latest: 4, active: 4, base: 1, services: { blog: 4, shop: 2 } };
     const shop = { revision: 3, good: 2, before: 2, rollout: 3, attempt: 1, undo: false };
     targets.stored([
-      { node: 'canary', revision: 1, good: 1, services: { shop } },
-      { node: 'other', revision: 1, good: 1 },
+      { node: 'canary', revision: 1, good: 1, attempt: 1, services: { shop } },
+      { node: 'other', revision: 1, good: 1, attempt: 1 },
     ]);
     const at = (_place: unknown, revision: number) => ({
       manifest: {

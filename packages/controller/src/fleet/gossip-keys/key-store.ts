@@ -27,9 +27,9 @@ export class KeyStore {
   static async open(store: Store, now: number): Promise<KeyStore> {
     const present = await getJson<StoredRing>(store, keys.gossipKeys);
     if (present !== undefined) return new KeyStore(store, present);
-    const { value, writes } = await firstKeys(store, now);
+    const value = firstKeys(now);
     const compare = [{ key: keys.gossipKeys, modRevision: 0 }];
-    const result = await store.transact({ compare, writes });
+    const result = await store.transact({ compare, writes: [putJson(keys.gossipKeys, value)] });
     if (result.committed) return new KeyStore(store, { value, modRevision: result.revision });
     // Another controller on the same store was faster.
     return KeyStore.open(store, now);
@@ -90,17 +90,8 @@ export class KeyStore {
   }
 }
 
-/**
- * Creates the first key. Clusters from before version 0.1.0 have it in their identity, from where it is
- * moved.
- */
-async function firstKeys(store: Store, now: number): Promise<{ value: StoredRing; writes: Write[] }> {
-  const identity = await getJson<{ gossipKeys?: readonly string[] }>(store, keys.cluster);
-  const { gossipKeys, ...rest } = identity?.value ?? {};
-  const key = gossipKeys?.[0] ?? createGossipKey().toString('base64');
-  const fingerprint = gossipKeyFingerprint(Buffer.from(key, 'base64'));
-  const value = { ring: firstRing(fingerprint, now), secrets: { [fingerprint]: key } };
-  const writes = [putJson(keys.gossipKeys, value)];
-  if (gossipKeys !== undefined) writes.push(putJson(keys.cluster, rest));
-  return { value, writes };
+function firstKeys(now: number): StoredRing {
+  const key = createGossipKey();
+  const fingerprint = gossipKeyFingerprint(key);
+  return { ring: firstRing(fingerprint, now), secrets: { [fingerprint]: key.toString('base64') } };
 }

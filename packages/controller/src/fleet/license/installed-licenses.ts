@@ -13,11 +13,8 @@ export interface StoredLicense {
   readonly text: string;
   readonly installedAt: number;
   readonly installedBy: string;
-  /**
-   * Its content when it was installed, to identify it if it is refused later. Absent if an earlier version
-   * installed it.
-   */
-  readonly known?: LicenseSummaryView;
+  /** Its content when it was installed, to identify it if it is refused later. */
+  readonly known: LicenseSummaryView;
 }
 
 /** All installed licenses. */

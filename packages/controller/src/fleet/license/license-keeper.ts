@@ -242,7 +242,7 @@ export class LicenseKeeper {
 
   #judge({ id, text, known }: StoredLicense, now: number): Promise<JudgedLicense> {
     const { clusterId, trust } = this.#deps;
-    return judgeText({ source: installedSource, id, text, known: known ?? null }, trust, { clusterId, now });
+    return judgeText({ source: installedSource, id, text, known }, trust, { clusterId, now });
   }
 
   /**

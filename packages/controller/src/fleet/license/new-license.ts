@@ -78,7 +78,7 @@ export async function withNewLicense(
     const excess = Math.max(0, others.length + 1 - maxLicenses);
     const gone = others
       .filter(hasExpired)
-      .sort((a, b) => (a.known?.expiresAt ?? 0) - (b.known?.expiresAt ?? 0))
+      .sort((a, b) => a.known.expiresAt - b.known.expiresAt)
       .slice(0, excess);
     return [...others.filter((one) => !gone.includes(one)), added];
   }

@@ -20,7 +20,7 @@ export interface DrainRequest {
   readonly node: string;
   /** Names of services, or `*`. */
   readonly services: readonly string[];
-  /** Who requested it last; absent if an earlier version stored it. */
+  /** Who requested it last; absent: unknown. */
   readonly by?: string;
   /** When, ms since the epoch; absent like `by`. */
   readonly at?: number;

@@ -22,6 +22,10 @@ function failedAtThree(desired: KnownNode['desired']): KnownNode {
       state: 'idle',
       convergingHash: '',
       services: [],
+      gossipKeys: null,
+      draining: [],
+      drifts: [],
+      lease: null,
     },
     desired,
   };
@@ -52,6 +56,10 @@ t.test('a change that was rejected before it started does not affect the status'
     state: 'failed',
     convergingHash: '',
     services: [],
+    gossipKeys: null,
+    draining: [],
+    drifts: [],
+    lease: null,
   };
   const rejected: KnownNode = { ...known, measured };
   t.match(nodeView(rejected), { status: 'ok', failed: { revision: 3 } });

@@ -44,6 +44,7 @@ export class PlaceIndex {
   }
 }
 
-function placeOf({ name, site, formerNames }: NodeRecord): NodePlace {
+/** What a node's manifest depends on. */
+export function placeOf({ name, site, formerNames }: NodeRecord): NodePlace {
   return formerNames === undefined ? { name, site } : { name, site, formerNames };
 }

@@ -58,6 +58,10 @@ const measured: MeasuredState = {
   failed: null,
   state: 'idle',
   convergingHash: '',
+  gossipKeys: null,
+  draining: [],
+  drifts: [],
+  lease: null,
   services: [
     { service: 'web', process: 'running', health: 'healthy', detail: '', startedAt: 5, restarts: 0 },
   ],

@@ -21,7 +21,7 @@ export function entryOf<T>(record: Readonly<Record<string, T>> | undefined, name
 /** The number of the last request to the node. */
 export function lastAttempt(target: Target | undefined): number {
   if (target?.services === undefined) return target?.attempt ?? 0;
-  return Math.max(target.attempt ?? 0, ...Object.values(target.services).map(({ attempt }) => attempt));
+  return Math.max(target.attempt, ...Object.values(target.services).map(({ attempt }) => attempt));
 }
 
 /** Groups the services by the rollout that has set their target. The last request comes last. */
@@ -32,7 +32,7 @@ export function partsOf({ services = {}, ...base }: Target): TargetPart[] {
     const merged = { names: [...names, name], revision: Math.max(revision, entry.revision) };
     parts.set(entry.rollout, { node: base.node, ...entry, ...merged });
   }
-  return [{ ...base, names: [] }, ...parts.values()].sort((a, b) => (a.attempt ?? 0) - (b.attempt ?? 0));
+  return [{ ...base, names: [] }, ...parts.values()].sort((a, b) => a.attempt - b.attempt);
 }
 
 /** The services that must not return to their old version on the node. */
@@ -58,7 +58,7 @@ export function revisionBefore(
 /** What a rollout owns. */
 export interface Ownership {
   readonly revision: number;
-  readonly services?: readonly string[];
+  readonly services: readonly string[];
   readonly isPartial?: true;
 }
 
@@ -71,12 +71,12 @@ export function withChange(
 ): Target {
   if (!owner.isPartial) return target?.services ? { ...change, services: target.services } : change;
   const { node, ...wanted } = change;
-  const entries = (owner.services ?? []).map((name): [string, ServiceTarget] => {
+  const entries = owner.services.map((name): [string, ServiceTarget] => {
     const before = revisionBefore(target, name, owner.revision, head);
     const revision = change.undo ? before : owner.revision;
     const good = change.good === owner.revision ? revision : before;
     return [name, { ...wanted, revision, good, before, rollout: owner.revision }];
   });
-  const base = target ?? { node, revision: baseRevision(head), good: 0 };
+  const base = target ?? { node, revision: baseRevision(head), good: 0, attempt: 0 };
   return { ...base, services: { ...target?.services, ...Object.fromEntries(entries) } };
 }

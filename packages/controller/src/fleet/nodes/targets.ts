@@ -16,8 +16,8 @@ export interface Target
   readonly revision: number;
   /** Last revision that the node was known to run; 0: none. */
   readonly good: number;
-  /** Increases with each request to the node; absent, which means 0, if version 0.1 stored it. */
-  readonly attempt?: number;
+  /** Increases with each request to the node. */
+  readonly attempt: number;
   /** The node returns to an earlier revision, so the gate doesn't check its traffic. Default: false. */
   readonly undo?: boolean;
   /** The exceptions that partial rollouts have set. The other fields are for all other services. Absent: none. */

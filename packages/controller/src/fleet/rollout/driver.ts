@@ -188,7 +188,7 @@ export class RolloutDriver {
     const { rollouts } = this.#deps;
     const running = rollouts.running.filter(({ services }) => services?.length !== 0);
     if (revision === undefined && running.length > 1) {
-      const names = running.map((one) => `${one.revision} (${listed(one.services ?? [], 3)})`);
+      const names = running.map((one) => `${one.revision} (${listed(one.services, 3)})`);
       throw new ShoalError(
         'rollout-ambiguous',
         `Several revisions are being rolled out: ${listed(names, 10)}`,
@@ -324,7 +324,7 @@ export class RolloutDriver {
     state: RolloutState,
   ): Promise<{ readonly state: RolloutState; readonly observation: Observation }> {
     const { manifests, nodes, targets, clocks } = this.#deps;
-    const { revision, policy, services = [] } = state;
+    const { revision, policy, services } = state;
     if (state.queued) return { state, observation: { at: clocks().at, nodes: new Map() } };
     const previous = new Map(state.nodes.map((node) => [node.node, node.previous]));
     // The step that adds a node to the rollout can also start it, so it must know the services that it leaves.

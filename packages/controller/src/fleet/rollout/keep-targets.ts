@@ -48,7 +48,7 @@ export function proofs(
     const compiled = desiredManifest(place, { targets, manifests });
     if (compiled === undefined || ShoalError.is(compiled)) continue;
     if (nodes.measured(node)?.runningHash !== compiled.hash) continue;
-    const { revision, attempt = 0, undo = false, services } = target;
+    const { revision, attempt, undo = false, services } = target;
     changes.push({ node, revision, good: revision, attempt, undo, ...(services && { services }) });
   }
   return changes;

@@ -40,8 +40,7 @@ export function lookAhead(deps: LookAheadDeps): void {
     const isJudged = (node: string): boolean => {
       const seen = observation.nodes.get(node);
       return (
-        progressOf(nodes.measured(node), state.services ?? []).state === 'gating' ||
-        seen?.running === seen?.hash
+        progressOf(nodes.measured(node), state.services).state === 'gating' || seen?.running === seen?.hash
       );
     };
     const next = nextNodes(state, isJudged).filter(({ node }) => !asked.has(node));
@@ -52,7 +51,7 @@ export function lookAhead(deps: LookAheadDeps): void {
 
 async function ask(
   { node, previous }: RolloutNode,
-  { revision, isPartial, services = [] }: RolloutState,
+  { revision, isPartial, services }: RolloutState,
   deps: LookAheadDeps,
 ): Promise<void> {
   const { manifests, nodes, certificateDelivery } = deps;

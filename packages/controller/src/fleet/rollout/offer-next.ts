@@ -223,7 +223,7 @@ function finish(state: RolloutState, { at, nodes: observed }: Observation): Adva
     return { ...node, attempt };
   });
   const ended = { ...state, status: 'succeeded' as const, endedAt: at, waits: '', pausedAt: null, nodes };
-  const { watchMs = 0 } = state.policy;
+  const { watchMs } = state.policy;
   const watch = { status: 'watching' as const, until: at + watchMs, service: '', text: '' };
   return { state: proven && state.from > 0 && watchMs > 0 ? { ...ended, watch } : ended, targets };
 }

@@ -17,11 +17,11 @@ export function sharedServices(
   one: Pick<RolloutState, 'services'>,
   other: Pick<RolloutState, 'services'>,
 ): string[] {
-  return (one.services ?? []).filter((name) => other.services?.includes(name));
+  return one.services.filter((name) => other.services.includes(name));
 }
 
 export function covers(newer: Pick<RolloutState, 'services'>, older: RolloutState): boolean {
-  return sharedServices(newer, older).length === (older.services ?? []).length;
+  return sharedServices(newer, older).length === older.services.length;
 }
 
 /** Whether one changes what the other needs. */
@@ -128,7 +128,7 @@ export function othersOf(
 
 /** Whether a rollout still matters after another one has started, and can still be retried, undone or watched. */
 export function staysCurrent(state: RolloutState, started: RolloutState): boolean {
-  const { status, watch, nodes, undone, policy, services = [] } = state;
+  const { status, watch, nodes, undone, policy, services } = state;
   if (!isRolloutEnded(status)) return true;
   if (status === 'superseded' || services.length === 0 || sharedServices(state, started).length > 0)
     return false;

@@ -29,7 +29,7 @@ export async function placeRollout(
   const owning = { ...begun, services, needs: changes.awaited(services, contents) };
   // Before the first success, or after a recovery, nodes have no base that exceptions could refer to.
   if (head.active === 0 || targets.all.some(({ revision }) => revision === 0)) {
-    const all = [...new Set([...services, ...running.flatMap((one) => one.services ?? [])])].sort();
+    const all = [...new Set([...services, ...running.flatMap((one) => one.services)])].sort();
     return { state: { ...owning, services: all }, replaces: running };
   }
   // The watch's restore starts from the revision that went bad.
@@ -92,7 +92,7 @@ export function withoutBase(states: readonly RolloutState[]): RolloutState[] {
 }
 
 /** The head after a rollout has succeeded. */
-export function withSuccess(head: Head, { revision, isPartial, services = [] }: RolloutState): Head {
+export function withSuccess(head: Head, { revision, isPartial, services }: RolloutState): Head {
   const active = Math.max(head.active, revision);
   if (!isPartial) return { ...head, active, ...(head.base !== undefined && { base: revision }) };
   const own = Object.fromEntries(services.map((name) => [name, revision]));

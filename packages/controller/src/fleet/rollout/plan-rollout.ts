@@ -71,7 +71,7 @@ export function planRollout(
   const touched = met.nodes.filter(({ batch }) => batch > 0);
   const batches: string[][] = Array.from({ length: touched.at(-1)?.batch ?? 0 }, () => []);
   for (const { node, batch } of touched) batches[batch - 1]?.push(node);
-  const { strategy, canary, onFailure, watchMs = 0 } = policy;
+  const { strategy, canary, onFailure, watchMs } = policy;
   const { promoteAfterMs } = canary;
   const servicesOf = new Map(nodes.map(({ place, services }) => [place.name, services]));
   const changed = touched.map(({ node, batch }) => ({ node, batch, services: servicesOf.get(node) ?? [] }));

@@ -22,8 +22,8 @@ export interface Policy {
   readonly nodeDeadlineMs: number;
   readonly deadlineMs: number | null;
   readonly onFailure: 'undo' | 'stop';
-  /** How long changed services are watched after the end. Absent in rollouts of earlier versions. */
-  readonly watchMs?: number;
+  /** How long changed services are watched after the end. */
+  readonly watchMs: number;
   /** Accepted besides `rollout.gate.accept`. */
   readonly accept?: readonly string[];
   /** The watch is restoring a revision, so there is no gate. */

@@ -54,7 +54,7 @@ export function waitHint({ status, revision }: RolloutState): string {
 
 /** The command that returns a rollout's services to a revision. Beside other rollouts, it leaves their services alone. */
 export function restoreCommand(
-  { isPartial, policy, from, migrated = [], services = [] }: RolloutState,
+  { isPartial, policy, from, migrated = [], services }: RolloutState,
   revision: number,
 ): string {
   const passesMigration = revision === from && migrated.length > 0;

@@ -22,7 +22,7 @@ t.test('what nodes run, and what a rollout or its undo uses, is needed', async (
       { revision: 1, from: 3, carried: { a: 4 }, nodes: [{ previous: 5 }, { previous: 0 }] as RolloutNode[] },
     ],
     nodes: [
-      { target: { node: 'a', revision: 6, good: 7 }, running: 8 },
+      { target: { node: 'a', revision: 6, good: 7, attempt: 1 }, running: 8 },
       { target: undefined, running: undefined },
     ],
   });

@@ -21,7 +21,7 @@ export function revisionsInUse(
       ? [head.active, ...changing.flatMap(({ from, revision }) => [from, revision])]
       : [
           activeRevision(head, service),
-          ...changing.flatMap((one) => (!one.queued && one.services?.includes(service) ? one.revision : [])),
+          ...changing.flatMap((one) => (!one.queued && one.services.includes(service) ? one.revision : [])),
         ],
   );
   return Promise.all(

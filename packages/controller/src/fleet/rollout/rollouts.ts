@@ -26,7 +26,7 @@ import { ServiceChanges, wantedAmong } from './service-changes.js';
 import type { Advance, RolloutState } from './state.js';
 import { beginRollout, withTurn } from './state.js';
 import type { StepEvents } from './step-events.js';
-import { listRollouts, listStatuses, openRollout, readRollout, rolloutWrites } from './stored.js';
+import { listRollouts, listStatuses, readRollout, rolloutWrites } from './stored.js';
 import { rolloutView } from './view.js';
 
 export interface RolloutsDeps extends ServiceChangesDeps {
@@ -86,10 +86,8 @@ export class Rollouts {
     const head = (await revisions.head()).value;
     const current = new Map<number, Stored<RolloutState>>();
     for (const revision of [...(head.open ?? []), head.latest]) {
-      const stored = await openRollout(store, revision);
-      if (stored === undefined) continue;
-      const { from, services = [...(await this.changes.between(from, revision))].sort() } = stored.value;
-      current.set(revision, { ...stored, value: { ...stored.value, services } });
+      const stored = await readRollout(store, revision);
+      if (stored !== undefined) current.set(revision, stored);
     }
     [this.#current, targets.head] = [current, head];
   }
@@ -247,7 +245,7 @@ export class Rollouts {
 
   /** Starts a queued rollout. Its deadline counts from now. */
   async start(queued: RolloutState, replaces: readonly RolloutState[], at: number): Promise<void> {
-    const { revision, policy, services = [], needs = [], startedAt } = queued;
+    const { revision, policy, services, needs = [], startedAt } = queued;
     const from = policy.isUndo ? queued.from : await this.changes.before(services, revision);
     const state = {
       ...beginRollout({ revision, from, at, policy }),

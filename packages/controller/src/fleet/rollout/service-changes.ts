@@ -62,7 +62,7 @@ export class ServiceChanges {
       services = all.filter((name) => only.includes(name) || edited.has(name));
     } else if (all.length === 0) {
       // It asks for what the rollbacks lead to, so it ends when they have.
-      services = current.flatMap((one) => (one.status === 'undoing' ? (one.services ?? []) : []));
+      services = current.flatMap((one) => (one.status === 'undoing' ? one.services : []));
     } else {
       const refused = await this.#refusedIn(next);
       // Without any other change, it is a retry.
@@ -125,9 +125,9 @@ export class ServiceChanges {
         ]),
       ),
       ...unusual.flatMap(({ target }) => keptOut(target)),
-      ...current.flatMap((one) => (hasFailed(one) && !one.undone && !one.queued ? (one.services ?? []) : [])),
+      ...current.flatMap((one) => (hasFailed(one) && !one.undone && !one.queued ? one.services : [])),
     ];
-    const owned = current.flatMap((one) => (isRolloutEnded(one.status) ? [] : (one.services ?? [])));
+    const owned = current.flatMap((one) => (isRolloutEnded(one.status) ? [] : one.services));
     return [...new Set(found)].filter((name) => !owned.includes(name));
   }
 
@@ -172,7 +172,7 @@ export class ServiceChanges {
         if (bringsBack(before, undone, next)) return true;
       }
     }
-    const [own = [], theirs = []] = [queued.services, failed.services];
+    const [own, theirs] = [queued.services, failed.services];
     const links = (content: RevisionContent): string =>
       [
         ...this.needs(own, [content]).filter((name) => theirs.includes(name)),
@@ -193,7 +193,7 @@ export class ServiceChanges {
   #wantedOf(service: string): number {
     const { head, current } = this.#rollouts;
     return (
-      current.findLast((one) => isWanted(one) && one.services?.includes(service))?.revision ??
+      current.findLast((one) => isWanted(one) && one.services.includes(service))?.revision ??
       activeRevision(head, service)
     );
   }
@@ -204,7 +204,7 @@ export class ServiceChanges {
       ...[next.services, (await this.#version(baseRevision(head))).services, head.services ?? {}].flatMap(
         Object.keys,
       ),
-      ...current.flatMap(({ services = [] }) => services),
+      ...current.flatMap(({ services }) => services),
     ];
     return this.#differingAt([...new Set(names)], (name) => this.#wantedOf(name), next);
   }
@@ -212,7 +212,7 @@ export class ServiceChanges {
   /** The services of rollouts that were refused after a migration, if `next` still has them like that. */
   async #refusedIn(next: Version): Promise<string[]> {
     const found: string[] = [];
-    for (const { revision, services = [] } of this.#rollouts.current.filter(
+    for (const { revision, services } of this.#rollouts.current.filter(
       (one) => hasFailed(one) && one.migrated?.length,
     ))
       if ((await this.#differingAt(services, () => revision, next)).length === 0) found.push(...services);

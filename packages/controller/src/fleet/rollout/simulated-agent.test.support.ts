@@ -66,6 +66,10 @@ export class SimulatedAgent {
       convergingHash: (this.pending ?? this.working)?.hash ?? '',
       attempt: this.dealtWith,
       services: [],
+      gossipKeys: null,
+      draining: [],
+      drifts: [],
+      lease: null,
     };
   }
 

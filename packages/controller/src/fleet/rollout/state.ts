@@ -60,8 +60,8 @@ export interface RolloutState {
   readonly revision: number;
   /** A revision that has its services as they were when it started; 0: none. */
   readonly from: number;
-  /** The services that it changes. Absent in what versions before 0.4 stored. */
-  readonly services?: readonly string[];
+  /** The services that it changes. */
+  readonly services: readonly string[];
   /** The other services that those need. Absent: none. */
   readonly needs?: readonly string[];
   /** It only sets the targets of its own services, because the revision may be wrong about others. */
@@ -139,7 +139,7 @@ export interface Advance {
   readonly targets: readonly TargetChange[];
 }
 
-/** A new rollout. `advance` assigns the nodes. */
+/** A new rollout. `placeRollout` assigns the services, and `advance` the nodes. */
 export function beginRollout(options: {
   readonly revision: number;
   readonly from: number;
@@ -151,6 +151,7 @@ export function beginRollout(options: {
   return {
     revision,
     from,
+    services: [],
     status: 'running',
     policy,
     batches: 0,

@@ -1,12 +1,10 @@
 import t from 'tap';
-import { putJson } from '../../base/store/json.js';
 import { keys } from '../../base/store/keys.js';
 import { MemoryStore } from '../../base/store/memory-store.js';
 import { keepTime } from './clock.js';
-import { nextDeadline } from './machine.js';
 import { policyOf } from './policy.js';
 import { beginRollout, type RolloutState } from './state.js';
-import { listRollouts, listStatuses, openRollout, readRollout, rolloutWrites } from './stored.js';
+import { listRollouts, listStatuses, readRollout, rolloutWrites } from './stored.js';
 import { deadline, World } from './world.test.support.js';
 
 t.test('a rollout is read as it was stored, and only changed nodes are written', async (t) => {
@@ -35,49 +33,6 @@ t.test('a rollout is read as it was stored, and only changed nodes are written',
   t.same(await listStatuses(store, 2), [{ status: other.status }, { status: third.status }]);
   t.equal(await readRollout(store, 4), undefined);
 });
-
-t.test(
-  'a rollout stored by version 0.1 continues as it started: one node at a time, until a failure',
-  async (t) => {
-    const store = new MemoryStore();
-    const node = { previous: 1, startedAt: null, deadlineAt: null, endedAt: null, failure: null };
-    const old = {
-      revision: 2,
-      from: 1,
-      status: 'running',
-      startedAt: 5,
-      endedAt: null,
-      nodeDeadlineMs: 60_000,
-      nodes: [
-        { ...node, node: 'a', status: 'offered', startedAt: 6, deadlineAt: 60_006 },
-        { ...node, node: 'b', status: 'pending' },
-        { ...node, node: 'c', status: 'pending' },
-      ],
-    };
-    await store.transact({ writes: [putJson(keys.rollout(2), old)] });
-    const world = new World();
-    for (const name of ['a', 'b', 'c']) world.add(name);
-    world.change('a', { settled: false });
-    const shown = (await readRollout(store, 2))?.value;
-    const read = (await openRollout(store, 2))?.value;
-    t.same(read, shown);
-    if (read === undefined) throw new Error('not read');
-    t.equal(nextDeadline(read), 60_006);
-    world.targets.set('a', { node: 'a', revision: 2, good: 1, attempt: 0, undo: false });
-    world.runs('a');
-    let state = world.settle(read);
-    t.match(state.nodes, [{ status: 'succeeded' }, { status: 'offered' }]);
-    await store.transact({ writes: rolloutWrites(read, state) });
-    t.same((await readRollout(store, 2))?.value, state, 'the first change loses nothing');
-    world.fails('b');
-    state = world.settle(state);
-    t.match(state, {
-      status: 'failed',
-      undone: false,
-      nodes: [{ status: 'succeeded' }, { status: 'failed' }],
-    });
-  },
-);
 
 t.test("times are adjusted when the wall clock is set, and downtime of the host doesn't count", (t) => {
   const world = new World();

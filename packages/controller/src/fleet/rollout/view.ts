@@ -32,7 +32,7 @@ export function rolloutView(
     revision,
     from,
     ...(state.isPartial && { isPartial: true }),
-    ...(state.services && { services: state.services }),
+    services: state.services,
     ...(state.queued && !isRolloutEnded(status) && { queued: state.queued }),
     status,
     strategy: policy.strategy,

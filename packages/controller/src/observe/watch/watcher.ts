@@ -137,7 +137,7 @@ export class Watcher {
     const [topology, old] = [new Topology(await manifests.content(revision)), await this.#topology(from)];
     const changed = touchedServices(
       nodes.places().map((place) => [manifests.at(place, from), manifests.at(place, revision)] as const),
-      (name) => state.services?.includes(name) ?? true,
+      (name) => state.services.includes(name),
     );
     const rehearsals = await this.#rehearsals(old, topology, changed);
     if (now() - this.#undoneAt > taintedMs) this.#goodUntil = new Map();
@@ -157,7 +157,7 @@ export class Watcher {
       intended,
       isChanging: (service, since) =>
         rollouts.current.some(
-          (one) => !one.queued && one.services?.includes(service) && (one.endedAt ?? now()) > since,
+          (one) => !one.queued && one.services.includes(service) && (one.endedAt ?? now()) > since,
         ),
       calledRelease: (service) => this.#calledRelease(service, revision, topology),
       onBroken: (service, caller) => {
@@ -206,7 +206,7 @@ export class Watcher {
     const isRecent = (node: RolloutNode): boolean =>
       node.startedAt !== null && (isInProgress(node) || now() - (node.endedAt ?? 0) < undecidedMs);
     const called = rollouts.current
-      .flatMap((one) => (one.revision !== revision && one.nodes.some(isRecent) ? (one.services ?? []) : []))
+      .flatMap((one) => (one.revision !== revision && one.nodes.some(isRecent) ? one.services : []))
       .find((service) => topology.callers(service).some(({ name }) => name === caller));
     return called && `${called}, which it calls, is being changed`;
   }

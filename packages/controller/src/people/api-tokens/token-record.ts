@@ -15,8 +15,8 @@ export interface TokenValue {
 /** An API token in the store. */
 export interface TokenRecord {
   readonly name: string;
-  /** Random. It stays through rotations. Absent: the token is from before 0.3.0. */
-  readonly id?: string;
+  /** It stays through rotations, and differs for a later token with this name. */
+  readonly id: string;
   readonly rights: ProgramRights;
   readonly current: TokenValue;
   /** The value before the last rotation. It expires with the grace period. */

@@ -1,6 +1,7 @@
 import t from 'tap';
 import { putJson } from '../../base/store/json.js';
 import { MemoryStore } from '../../base/store/memory-store.js';
+import { giveAuditResults } from '../../recovery/migrations/audit-results.js';
 import { auditWrite } from './audit.js';
 import { change, fillDisk, openLog } from './chain.test.support.js';
 
@@ -52,6 +53,7 @@ t.test('entries of the released format are imported whole, also after an interru
     outcome: ['ok', 'started', 'permission_denied: no'][at % 3],
   }));
   await plain.transact({ writes: released.map((entry) => putJson(`audit/${entry.id}`, entry)) });
+  await giveAuditResults(plain);
   const free = fillDisk(plain, 1);
   t.same(await (await openLog(plain)).problems(), []);
   free();

@@ -5,7 +5,6 @@ import { type ChainState, emptyChain, extend, type Lane, laneOf, linkTo, Signer 
 
 export const auditChainKey = 'audit-chain';
 const attempts = 100;
-/** Earlier versions only ran on LMDB, which allows large transactions. */
 const importedAtOnce = 2000;
 
 /** Writes the chain of audit entries. Several controllers can share it. */
@@ -103,7 +102,7 @@ export class Chain {
   }
 
   /**
-   * Imports the entries of an earlier version when the chain begins. Later entries outside the chain stay there,
+   * Imports the entries from before the chain began, which needs the key. Later entries outside the chain stay there,
    * and the check reports them.
    */
   async importEarlier(): Promise<void> {

@@ -30,14 +30,14 @@ export function resultOf(outcome: string): AuditResult {
   return /^(unauthenticated|permission_denied):/.test(outcome) ? 'refused' : 'failed';
 }
 
-/** Reads an entry of any version. A damaged one becomes a placeholder, so that the rest stays readable. */
+/** Reads an entry. A damaged one becomes a placeholder, so that the rest stays readable. */
 export function decodeEntry(stored: Entry): StoredEntry {
   try {
     const entry = decodeJson<StoredEntry>(stored);
     const { id, at, actor, door, operation, outcome, result } = entry;
     const hasTime = typeof at === 'number' && !Number.isNaN(new Date(at).getTime());
-    if (hasTime && [id, actor, door, operation, outcome].every((text) => typeof text === 'string'))
-      return result === undefined ? { ...entry, result: resultOf(outcome) } : entry;
+    if (hasTime && [id, actor, door, operation, outcome, result].every((text) => typeof text === 'string'))
+      return entry;
   } catch {
     // The check of the chain reports it.
   }

@@ -22,7 +22,7 @@ export interface ChainState {
   readonly accepted: readonly Finding[];
   /** The state was missing or forged when the chain had this length. */
   readonly lostAt?: number | undefined;
-  /** Entries of an earlier version may still have to be imported. */
+  /** Entries from before the chain began may still have to be imported. */
   readonly importing?: boolean;
 }
 

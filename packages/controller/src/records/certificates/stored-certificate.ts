@@ -29,7 +29,7 @@ export interface ClusterCertificate extends Version {
   readonly source: 'cluster';
   /** The lifetime of each node's certificate. */
   readonly days: number;
-  /** Whether a user gave `days`. Absent before 0.3.0. */
+  /** Whether a user gave `days`. Absent: no. */
   readonly isLifetimeChosen?: boolean;
   readonly notAfter: null;
 }

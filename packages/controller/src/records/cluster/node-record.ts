@@ -9,7 +9,7 @@ export interface NodeCertificate {
   readonly serial: string;
   /** ms since the epoch. */
   readonly notAfter: number;
-  /** The serial of the certificate that it replaces, and when it was issued. Absent for the first, and before 0.3.0. */
+  /** The serial of the certificate that it replaces, and when it was issued. Absent: it is the first, or that is unknown. */
   readonly renewal?: { readonly replaces: string; readonly at: number };
 }
 

@@ -1,5 +1,14 @@
 import { createHmac, hkdfSync } from 'node:crypto';
-import { type Logger, openText, ShoalError, sealKeyBytes, sealText, sha256, sortKeys } from '@shoal/common';
+import {
+  type CredentialKind,
+  type Logger,
+  openText,
+  ShoalError,
+  sealKeyBytes,
+  sealText,
+  sha256,
+  sortKeys,
+} from '@shoal/common';
 import type { Actor } from '../../base/callers/actor.js';
 import { changedNothing } from './changed-nothing.js';
 import { idempotencyPrefix, type KeptRequest, type KeptRequests } from './kept-requests.js';
@@ -41,9 +50,9 @@ export interface IdempotencyDeps {
   readonly now: () => number;
 }
 
-/** False if the caller only has the name of a revoked token or a removed user. Before 0.3.0, no account was stored. */
-function isOwn({ accountId }: KeptRequest, actor: Actor): boolean {
-  return accountId === actor.accountId || (accountId === undefined && actor.credential?.kind !== 'token');
+/** The start of the store keys of a caller's requests. By name, so that a new login or a rotated token has the same. */
+export function requestsPrefix(kind: CredentialKind | undefined, name: string): string {
+  return `${idempotencyPrefix}${sha256(JSON.stringify([kind, name])).slice(0, 32)}/`;
 }
 
 /** Lets a write with an idempotency key run at most once, and answers its retries. */
@@ -62,16 +71,16 @@ export class Idempotency {
    */
   async claim({ key, actor, operation, input }: KeyedRequest): Promise<Replay | Claim> {
     const { kept, now } = this.#deps;
-    // By name, so that a retry is recognized after a new login, or with a rotated token.
-    const caller = sha256(JSON.stringify([actor.credential?.kind, actor.name])).slice(0, 32);
-    const id = `${idempotencyPrefix}${caller}/${sha256(parseKey(key))}`;
+    const id = requestsPrefix(actor.credential?.kind, actor.name) + sha256(parseKey(key));
     // A retry may order its fields differently. `canonicalJson` would refuse some valid inputs.
     const fingerprint = createHmac('sha256', this.#key('requests'))
       .update(JSON.stringify([operation, input, actor.role, actor.scope], sortKeys))
       .digest('base64');
     while (this.#claimed.has(id)) await this.#claimed.get(id);
     const first = kept.get(id);
-    if (first !== undefined && isOwn(first, actor)) return this.#replay(id, first, fingerprint);
+    // The caller may only have the name of a revoked token or a removed user.
+    if (first !== undefined && first.accountId === actor.accountId)
+      return this.#replay(id, first, fingerprint);
     let wake = (): void => undefined;
     this.#claimed.set(
       id,

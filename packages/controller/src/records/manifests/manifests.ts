@@ -128,7 +128,9 @@ export class Manifests {
   #parsed: { readonly text: string; readonly spec: Spec } | undefined;
   /** Of contents that weren't committed when they were compiled. A revision's compiler takes its cache over. */
   readonly #previews = new WeakMap<RevisionContent, CompileCache>();
-  #committed: { readonly record: RevisionRecord; readonly cache: CompileCache } | undefined;
+  #committed:
+    | { readonly record: Pick<RevisionRecord, 'number' | 'createdAt'>; readonly cache: CompileCache }
+    | undefined;
 
   constructor(store: Store, revisions: Revisions, cluster: { id: string; privateKeyPem: string }) {
     this.#store = store;
@@ -143,7 +145,7 @@ export class Manifests {
   }
 
   /** Call this before a commit, so that the revision needn't compile again what `compiler(content)` has. */
-  compiled(record: RevisionRecord, content: RevisionContent): void {
+  compiled(record: Pick<RevisionRecord, 'number' | 'createdAt'>, content: RevisionContent): void {
     const cache = this.#previews.get(content);
     this.#committed = cache && { record, cache };
   }

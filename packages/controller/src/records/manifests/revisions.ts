@@ -27,10 +27,7 @@ import { unifiedDiff } from './unified-diff.js';
 const pageSize = 20;
 
 /** Whether the controller made a revision by itself. A user can have the same name. */
-export function isByController({
-  author,
-  door = byController.door,
-}: Pick<RevisionRecord, 'author' | 'door'>): boolean {
+export function isByController({ author, door }: Pick<RevisionRecord, 'author' | 'door'>): boolean {
   return author === byController.name && door === byController.door;
 }
 
@@ -39,8 +36,8 @@ export interface RevisionRecord {
   readonly number: number;
   readonly createdAt: number;
   readonly author: string;
-  /** How it arrived. Absent: before 0.3.0. */
-  readonly door?: Actor['door'];
+  /** How it arrived; null: unknown. */
+  readonly door: Actor['door'] | null;
   readonly reason: string;
   /** Name of the author's file, for messages. */
   readonly file: string;
@@ -66,8 +63,7 @@ export interface RevisionRecord {
   readonly images?: RevisionImages;
   /** Absent: none. */
   readonly dormant?: DormantServices;
-  /** Absent: an older version committed it. */
-  readonly summary?: RevisionSummary;
+  readonly summary: RevisionSummary;
   /** Absent unless the controller took it from Git. */
   readonly commit?: RevisionCommit;
   /** See `RevisionView`. */
@@ -171,7 +167,7 @@ export class Revisions {
       specHash,
       ...(sentHash && { sentHash }),
       basedOn,
-      ...(summary && { summary }),
+      summary,
       ...(commit && { commit }),
       ...(record.isCorrection && { isCorrection: true }),
     };

@@ -25,7 +25,7 @@ export interface PastKey
   extends Pick<KeyRecord, 'kid' | 'algorithm' | 'createdAt' | 'createdBy' | 'activatedAt' | 'retiredAt'> {
   readonly state: 'removed' | 'revoked';
   readonly removedAt: number;
-  /** Its public part, as PEM. Absent if it was revoked, or removed by an earlier version. */
+  /** Its public part, as PEM. Absent if it was revoked, or wasn't kept. */
   readonly certificate?: string;
 }
 

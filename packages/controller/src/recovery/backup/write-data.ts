@@ -8,6 +8,7 @@ import { installFileWrites } from '../../fleet/license/license-file.js';
 import { auditWrite } from '../../records/audit/audit.js';
 import { openChainedStore } from '../../records/audit/chained-store.js';
 import { openSealingKey } from '../../records/vault/sealing-key.js';
+import { migrateStore, thisProgram } from '../migrations/migrate-store.js';
 import { type BackupRecord, clusterFiles } from './records.js';
 import type { BackupState } from './schedule.js';
 import { withStore } from './store-copies.js';
@@ -69,6 +70,8 @@ export function writeData(
       bytes = 0;
     }
     await store.transact({ writes });
+    // Before the mark, or converted values would count as written after the restore. The backup is the copy.
+    await migrateStore(store, thisProgram, async () => undefined);
     await updateJson<number>(store, keys.adminGeneration, (stored = 0) =>
       adminGeneration > stored ? adminGeneration : undefined,
     );

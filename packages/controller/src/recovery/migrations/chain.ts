@@ -1,5 +1,11 @@
 import type { Store } from '../../base/store/store.js';
+import { giveAccountIds } from './account-ids.js';
+import { giveAuditResults } from './audit-results.js';
+import { nameFailedNodes } from './failed-nodes.js';
 import { keepPublicAddresses } from './private-addresses.js';
+import { completeRevisions } from './revisions.js';
+import { completeRollouts } from './rollouts.js';
+import { countAttempts } from './targets.js';
 import { giveUsersIds } from './user-ids.js';
 
 /**
@@ -18,4 +24,10 @@ export type Step = readonly [format: number, migrate: Migration];
 export const chain: readonly Step[] = [
   [2, giveUsersIds],
   [6, keepPublicAddresses],
+  [6, giveAuditResults],
+  [6, giveAccountIds],
+  [6, completeRevisions],
+  [6, completeRollouts],
+  [6, countAttempts],
+  [6, nameFailedNodes],
 ];

@@ -77,3 +77,16 @@ export async function migrateStore(
   }
   await record(current);
 }
+
+/**
+ * Converts a node's copy of the state. Those before format 6 don't name theirs.
+ * @throws ShoalError `store-format-newer`
+ */
+export async function migrateCopy(copy: Store, format: number = 2): Promise<void> {
+  if (format > storeFormat)
+    throw new ShoalError(
+      'store-format-newer',
+      `The copy has format ${format}, but Shoal ${version} only reads formats up to ${storeFormat}`,
+    );
+  for (const [next, migrate] of chain) if (next > format) await migrate(copy);
+}

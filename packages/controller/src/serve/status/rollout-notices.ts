@@ -17,7 +17,7 @@ export function rolloutNotices(
   return current.flatMap((state) => {
     const notice = attentionNotice(state, now);
     if (notice === undefined) return [];
-    const { revision, services = [] } = state;
+    const { revision, services } = state;
     // Once there are later changes, its number alone says little.
     const about = revision < latest && services.length > 0 ? `. It concerns ${listed(services, 3)}` : '';
     // The notice of a node that rejected it also has the reason.

@@ -13,7 +13,7 @@ export type Work = Pick<MaintenanceRequest, 'kind' | 'params'>;
 
 /** Whether a rollout changes the service, one that it needs, or one that needs it. */
 export function concerns(
-  { services = [], needs = [] }: RolloutState,
+  { services, needs = [] }: RolloutState,
   service: string,
   spec: Spec | undefined,
 ): boolean {
@@ -36,7 +36,7 @@ export function holdsUp(work: Work, state: RolloutState, spec: Spec | undefined)
 
 /** Whether a run has to wait for a rollout that hasn't ended. */
 export function blocks(state: RolloutState, work: Work, spec: Spec | undefined): boolean {
-  const { status, nodes, queued, services = [] } = state;
+  const { status, nodes, queued, services } = state;
   if (queued) return false;
   const awaitsThis = work.kind === 'upgrade' && nodesAwaitingUpgrade(state).length > 0;
   const isStopped =

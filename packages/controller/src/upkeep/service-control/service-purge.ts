@@ -65,7 +65,7 @@ export class ServicePurge {
         hint: 'Remove it from the spec first, or name the nodes that no longer run it.',
       });
     // A rollback would start the service again, without its data. That of a whole spec can bring back any service.
-    const busy = rollouts.running.find((one) => !one.isPartial || one.services?.includes(name));
+    const busy = rollouts.running.find((one) => !one.isPartial || one.services.includes(name));
     if (busy !== undefined)
       throw new ShoalError('service-purge-blocked', `Revision ${busy.revision} is being rolled out`, {
         hint: waitHint(busy),

@@ -116,6 +116,10 @@ export class ModelAgent {
       attempt: this.#attempt,
       services: [],
       changes,
+      gossipKeys: null,
+      draining: [],
+      drifts: [],
+      lease: null,
     };
   }
 }
