@@ -3,19 +3,36 @@ import {
   type FailurePart,
   hasCode,
   type MaybeCoded,
+  type Quoting,
   type Workflow,
   wordParts,
 } from '../base/errors/coded-text.js';
-import {
-  isReleasedInvalidConfig,
-  replaceReleasedRollbackErrors,
-  rewordReleased,
-} from './released-sentences.js';
+import { plainText } from '../base/text/plain-text.js';
+
+/** Events are many, so the codes in them stay small. */
+const mostQuoted = { parts: 10, characters: 500 };
 
 /** A failure's message, with the advice that fits this workflow. */
 export function failureText(failure: MaybeCoded, workflow: Workflow): string {
   const worded = hasCode(failure, 'can-accept') ? wordParts(failure.parts, workflow) : undefined;
-  return worded ?? rewordReleased(failure.message, workflow);
+  return worded ?? failure.message;
+}
+
+/** The field `failure` for a text that has `message` in it. A failure without codes gets none. */
+export function quoteOf({ message, parts = [] }: MaybeCoded): Pick<Quoting, 'failure'> {
+  if (parts.length === 0) return {};
+  const short = (value: string) =>
+    value.length > mostQuoted.characters ? plainText(value, mostQuoted.characters) : value;
+  const kept = parts.slice(0, mostQuoted.parts).map(({ code, args }) => ({
+    code,
+    args: Object.fromEntries(Object.entries(args).map(([name, value]) => [name, short(value)])),
+  }));
+  return { failure: { message, parts: kept } };
+}
+
+/** A text whose quoted failure has the advice that fits this workflow. */
+export function quotingText({ text, failure }: Quoting, workflow: Workflow): string {
+  return failure ? text.replace(failure.message, () => failureText(failure, workflow)) : text;
 }
 
 /** Why a change failed, without the line of its output that agents append to the message. */
@@ -27,10 +44,7 @@ export function failureReason(
     return wordParts(parts?.filter(({ code }) => code !== 'last-output')) ?? message;
   const quoted = output.split('\n').find((line) => line !== '' && message.endsWith(`: ${line}`));
   if (quoted === undefined) return message;
-  const isInvalid =
-    parts === undefined
-      ? isReleasedInvalidConfig(message)
-      : hasCode(failure, 'config-invalid') || hasCode(failure, 'adopted-config-invalid');
+  const isInvalid = hasCode(failure, 'config-invalid') || hasCode(failure, 'adopted-config-invalid');
   return isInvalid ? `the new configuration of ${service} is invalid` : message.slice(0, -quoted.length - 2);
 }
 
@@ -40,10 +54,9 @@ export function redactFailure(
   isShown: (service: string) => boolean,
   replacement: string,
 ): FailureView {
-  if (failure.parts === undefined) {
-    const redact = (service: string, detail: string): string => (isShown(service) ? detail : replacement);
-    return { ...failure, message: replaceReleasedRollbackErrors(failure.message, redact) };
-  }
+  // Without codes, the errors of a failed rollback can't be told from the rest.
+  if (failure.parts === undefined)
+    return failure.undone || failure.untouched ? failure : { ...failure, message: replacement };
   const isHidden = ({ args: { service, detail } }: FailurePart): boolean =>
     service !== undefined && detail !== undefined && !isShown(service);
   if (!failure.parts.some(isHidden)) return failure;

@@ -30,7 +30,6 @@ export * from './long-text.js';
 export * from './maintenance-words.js';
 export * from './parameter-rows.js';
 export * from './placement-rows.js';
-export * from './released-sentences.js';
 export * from './report-words.js';
 export * from './rights-text.js';
 export * from './rollout-words.js';

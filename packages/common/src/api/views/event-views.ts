@@ -1,3 +1,4 @@
+import type { QuotedFailure } from '../../base/errors/coded-text.js';
 import type { TextParts } from '../../base/errors/notice.js';
 import type { Timestamp } from '../../base/numbers.js';
 
@@ -53,4 +54,6 @@ export interface EventView {
   readonly parts?: TextParts;
   /** The page of the console with details; null if there is none. */
   readonly link: string | null;
+  /** Absent: the text quotes none, or it has no codes. */
+  readonly failure?: QuotedFailure;
 }

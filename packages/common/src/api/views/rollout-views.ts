@@ -1,3 +1,4 @@
+import type { QuotedFailure } from '../../base/errors/coded-text.js';
 import type { Notice } from '../../base/errors/notice.js';
 import type { Integer, Timestamp } from '../../base/numbers.js';
 import type { RolloutStrategy } from '../../model/spec/spec.js';
@@ -50,7 +51,7 @@ export interface RolloutNodeView {
   readonly retry?: RetryView;
   /** The node is still to be changed, but gets no manifest until this side is upgraded. */
   readonly needsUpgrade?: 'agent' | 'controller';
-  /** For each service that changed. Absent until the node has succeeded, and in rollouts of earlier versions. */
+  /** For each service that changed. Absent until the node has succeeded, or if none was recorded. */
   readonly evidence?: readonly EvidenceView[];
 }
 
@@ -82,6 +83,8 @@ export interface WatchView {
   readonly text: string;
   /** Something else may be the cause, or most changed nodes are fine. Undoing the revision isn't advised then. */
   readonly isCauseUnclear?: boolean;
+  /** Absent: the text quotes none, or it has no codes. */
+  readonly failure?: QuotedFailure;
 }
 
 /**
@@ -124,7 +127,7 @@ export interface RolloutView {
   readonly watch?: WatchView;
   /** Only from `rollout.get`, while the canary runs the revision and no other node has started. */
   readonly canary?: CanaryView;
-  /** The services that it changes. Absent in rollouts from before version 0.4. */
+  /** The services that it changes. */
   readonly services?: readonly string[];
   /** Present while it waits for its turn. Its status is `running` then, and it has no nodes yet. */
   readonly queued?: QueuedView;
@@ -181,4 +184,8 @@ export interface StepEventView {
   readonly kind: string;
   readonly text: string;
   readonly at: Timestamp;
+  /** Absent: the text quotes none, or it has no codes. */
+  readonly failure?: QuotedFailure;
+  /** `task-run`: it starts the run of a task, whose unit's step has the same id. Absent: nothing special. */
+  readonly code?: string;
 }

@@ -19,10 +19,24 @@ export interface CodedText {
   readonly parts: FailurePart[];
 }
 
-/** Programs before 0.4 sent and stored no parts. */
+/** A failure as an agent has sent it. Without parts, there is only the text. */
 export interface MaybeCoded {
   readonly message: string;
   readonly parts?: readonly FailurePart[];
+}
+
+/** The failure that a text quotes. */
+export interface QuotedFailure {
+  /** The quote, exactly as it is in the text. */
+  readonly message: string;
+  /** The root cause first. Long arguments are cut. */
+  readonly parts: readonly FailurePart[];
+}
+
+/** A text that may quote a failure, such as that of an event. */
+export interface Quoting {
+  readonly text: string;
+  readonly failure?: QuotedFailure;
 }
 
 type NamesIn<Text> = Text extends { readonly apply: infer Usual }

@@ -199,13 +199,13 @@ export const failureTexts = {
 
   // Additions to any cause
   detail: '{cause}: {detail}',
+  'other-addition': '{cause}{detail}',
   'last-output': '{cause}; last output: {line}',
   'disk-full': '{cause}',
   sandbox: '{cause}; {advice}',
   'can-drain': '{cause}, or accept the downtime: shoal node drain {node} --service {service}',
   'can-fetch-package': '{cause}. To serve it from the controller, run there: shoal package fetch {name}',
   'can-accept': {
-    // Controllers of 0.3 and `rewordReleased` look for these words.
     apply:
       '{cause}. If that is intended, apply it with --accept {path}, or add "{path}" to rollout.gate.accept in the spec',
     git: '{cause}. If that is intended, run shoal git retry --accept {path}, or add "{path}" to rollout.gate.accept in the spec',

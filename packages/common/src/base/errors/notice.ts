@@ -1,4 +1,5 @@
 import type { Timestamp } from '../numbers.js';
+import type { QuotedFailure } from './coded-text.js';
 
 /** What a notice is about. */
 export interface NoticeSubject {
@@ -54,4 +55,6 @@ export interface Notice {
   readonly actions: readonly NoticeAction[];
   /** Only in `status.get`: it repeats one of the `causes`, or reports its effect. Absent: no. */
   readonly isExplained?: boolean;
+  /** Absent: the text quotes none, or it has no codes. */
+  readonly failure?: QuotedFailure;
 }

@@ -6,8 +6,9 @@ import {
   type MaybeCoded,
   type NoticeAction,
   noticeText,
+  type Quoting,
+  quotingText,
   type RolloutView,
-  rewordReleased,
   ShoalError,
   specWords,
 } from '@shoal/common';
@@ -21,7 +22,7 @@ const gitActions: ReadonlyMap<unknown, Partial<NoticeAction>> = new Map([
 
 /** The fields that have advice, or lead to it. Others may have users' data. */
 const fields =
-  'rollout rollouts node nodes event events failed failure notice notices actions message text'.split(' ');
+  'rollout rollouts node nodes event events failed failure notice notices actions watch message'.split(' ');
 
 /** Whether the answers of an operation can have advice. */
 export function givesAdvice(operation: string): boolean {
@@ -30,18 +31,19 @@ export function givesAdvice(operation: string): boolean {
 
 /** An answer or an error, with advice for a cluster that follows a branch. The same value if it has none. */
 export function withGitAdvice<T>(value: T): T {
-  if (typeof value === 'string') return rewordReleased(value, 'git') as T;
   if (ShoalError.is(value)) return advisedError(value) as T;
   if (Array.isArray(value)) {
     const items = value.map(withGitAdvice);
     return items.some((item, index) => item !== value[index]) ? (items as T) : value;
   }
   if (typeof value !== 'object' || value === null) return value;
-  // Other events of steps quote files and programs.
-  if ('step' in value && 'kind' in value && value.kind !== 'failed') return value;
   if ('code' in value && 'command' in value && gitActions.has(value.code))
     return { ...value, ...gitActions.get(value.code), link: '/git' };
   let result = value as Record<string, unknown>;
+  if ('text' in value && 'failure' in value) {
+    const text = quotingText(value as Quoting, 'git');
+    if (text !== value.text) result = { ...result, text };
+  }
   for (const field of fields) {
     const next = field === 'message' ? advisedMessage(result) : withGitAdvice(result[field]);
     if (next !== result[field]) result = { ...result, [field]: next };

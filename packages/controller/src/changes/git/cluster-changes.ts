@@ -1,4 +1,4 @@
-import { failureText, isRolloutEnded, notWorking, partly, plainText } from '@shoal/common';
+import { failureText, isRolloutEnded, notWorking, partly, plainText, quotingText } from '@shoal/common';
 import { getJson } from '../../base/store/json.js';
 import { keys } from '../../base/store/keys.js';
 import type { RestoredMark } from '../../base/store/restored.js';
@@ -50,7 +50,7 @@ async function outcomeOf(store: Store, revision: number, known: Outcome): Promis
     text: `Revision ${revision} ${what}${why === '' ? '' : `: ${plainText(why, 300)}`}`,
     ...(status === 'aborted' && { isAborted: true }),
   });
-  if (watch?.status === 'restored') return failed('was undone', watch.text);
+  if (watch?.status === 'restored') return failed('was undone', quotingText(watch, 'git'));
   if (!isRolloutEnded(status)) return { status: 'running' };
   if (status === 'succeeded') return { status };
   if (status !== 'superseded') {

@@ -2,6 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { createHmac } from 'node:crypto';
 import { appendFileSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { coded } from '@shoal/common';
 import { needs } from '@shoal/common/testing/needs';
 import { until } from '@shoal/common/testing/until';
 import t, { type Test } from 'tap';
@@ -283,8 +284,7 @@ t.test('answers, streams and errors advise a push, except during a pause', { ski
     failure: {
       service: 'web',
       step: 'conf',
-      message:
-        'It is gone. If that is intended, apply it with --accept /old, or add "/old" to rollout.gate.accept in the spec',
+      ...coded('can-accept', { path: '/old' }, coded('answers-changed', { detail: 'It is gone' })),
       undone: true,
       untouched: true,
     },

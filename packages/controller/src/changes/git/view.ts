@@ -12,7 +12,6 @@ import {
   type WaitingCommit,
 } from '@shoal/common';
 import type { Condition } from '../../records/feature/condition.js';
-import { withGitAdvice } from './advice.js';
 import type { Fetched } from './follower.js';
 import { hostKeyView } from './host-keys.js';
 import { type Attempt, completeAttempt, withKept } from './progress.js';
@@ -53,7 +52,7 @@ export function sourceView(
     last && failure?.status === 'failed'
       ? ({ commit: last.commit, reason: 'failed', text: failure.text } as const)
       : null;
-  const waiting = withGitAdvice(progress.waiting ?? failed);
+  const waiting = progress.waiting ?? failed;
   const view = {
     ...{
       url,

@@ -7,6 +7,7 @@ import {
   type RolloutNodeView,
   type RolloutView,
   redactFailure,
+  type WatchView,
 } from '@shoal/common';
 import type { ResolvedScope } from '../../base/callers/resolved-scope.js';
 
@@ -73,12 +74,16 @@ export function scopedRollout(rollout: RolloutView, scope: ResolvedScope, mayAct
     !watch?.service || nodes.every(({ node, batch }) => batch === 0 || scope.has(node, watch.service));
   return {
     ...rollout,
-    ...(watch && !isShown && { watch: { ...watch, text: hidden } }),
+    ...(watch && !isShown && { watch: hiddenWatch(watch) }),
     nodes,
     possible: mayAct ? rollout.possible : [],
     notice,
     message: notice === null ? '' : `${noticeText(notice)}.`,
   };
+}
+
+function hiddenWatch({ failure: _, ...watch }: WatchView): WatchView {
+  return { ...watch, text: hidden };
 }
 
 /** A maintenance run with the progress of all hosts, but only the messages in the scope. */

@@ -92,7 +92,7 @@ function firstChunk(events: readonly StepEventView[]): StepEventView[] {
   const chunk: StepEventView[] = [];
   let size = 0;
   for (const event of events) {
-    size += event.text.length + 200;
+    size += event.text.length + 200 + (event.failure ? JSON.stringify(event.failure).length : 0);
     if (chunk.length > 0 && size > chunkChars) break;
     chunk.push(event);
   }

@@ -79,7 +79,7 @@ function common(group: Group): Omit<Draft, 'text'> {
 }
 
 function contentOf(draft: Draft): EventContent {
-  const { kind, severity, node, nodes = [], service, by, text, parts, link } = draft;
+  const { kind, severity, node, nodes = [], service, by, text, parts, link, failure } = draft;
   const [only] = nodes;
   return {
     kind,
@@ -90,6 +90,7 @@ function contentOf(draft: Draft): EventContent {
     text: plainText(text, longestText),
     ...(parts === undefined ? {} : { parts: { ...parts, what: plainText(parts.what, longestText) } }),
     link: link ?? null,
+    ...(failure && { failure }),
     ...(nodes.length > 1 ? { nodes } : {}),
   };
 }

@@ -144,7 +144,6 @@ export class EventLog {
   }
 }
 
-function viewOf({ id, at, kind, severity, node, service, by, text, parts, link }: StoredEvent): EventView {
-  const view = { id, at, kind, severity, node, service, by, text, link };
-  return parts === undefined ? view : { ...view, parts };
+function viewOf({ nodes: _, ...view }: StoredEvent): EventView {
+  return view;
 }

@@ -162,7 +162,7 @@ t.test("an event of one service doesn't quote the rollback errors of others", as
   };
   const shown = 'broken. Rollback failed: web/run: no unit; pay/conf: see the rollout';
   t.equal(textOf(all), shown);
-  t.equal(textOf({ message: all.message }), shown, 'from an agent without codes');
+  t.equal(textOf({ message: all.message }), 'see the rollout', 'from an agent without codes');
 });
 
 t.test('rollouts that begin, end and are retried', async (t) => {

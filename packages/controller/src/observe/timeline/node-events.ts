@@ -1,4 +1,4 @@
-import { type DriftView, type FailureView, listed, plainText, redactFailure } from '@shoal/common';
+import { type DriftView, type FailureView, listed, plainText, quoteOf, redactFailure } from '@shoal/common';
 import type { EventDraft } from './event-draft.js';
 
 /** Means all services of a node. */
@@ -114,7 +114,8 @@ export function rejectionEvents(node: string, before: string, failed: NodeFailur
   const { revision, failure } = failed;
   const { service, step, undone, untouched = false, rollbackFailure } = failure;
   // Everyone who may see this service can read the event.
-  const { message } = redactFailure(failure, (other) => other === service, 'see the rollout');
+  const shown = redactFailure(failure, (other) => other === service, 'see the rollout');
+  const message = plainText(shown.message, longestMessage);
   const where = service === '' ? step : `${service}/${step}`;
   const then = undone ? 'was rolled back' : "couldn't be rolled back completely";
   const after = rollbackFailure ? `. The previous version of ${rollbackFailure.service} doesn't work` : '';
@@ -128,7 +129,8 @@ export function rejectionEvents(node: string, before: string, failed: NodeFailur
       link: `/rollouts/${revision}`,
       severity: (undone || untouched) && !rollbackFailure ? 'warning' : 'critical',
       service: service === '' ? null : service,
-      text: `${what} (${where}): ${plainText(message, longestMessage)}${after}`,
+      text: `${what} (${where}): ${message}${after}`,
+      ...quoteOf({ ...shown, message }),
       together: (nodes) => `Revision ${revision} was rejected by ${nodes} nodes`,
     },
   ];

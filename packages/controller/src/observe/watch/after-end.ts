@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
-import type { ManifestService, WatchView } from '@shoal/common';
+import { type ManifestService, quoteOf, type WatchView } from '@shoal/common';
 import type { Finding } from './finding.js';
 
 /** A changed service on one node, as the watch after the end sees it. */
@@ -113,13 +113,21 @@ export function nextWatch(
       at >= watch.until + overtimeMs && 'the time of the watch is over',
     ].find((reason) => reason !== false) ?? obstacle();
   const text = `${service} on ${node}: ${finding.text}`;
-  if (why === undefined) return { until: watch.until, status: 'restored', service, text };
+  const quote = quoteOf({ message: finding.text, parts: finding.parts ?? [] });
+  if (why === undefined) return { until: watch.until, status: 'restored', service, text, ...quote };
   const isCauseUnclear = finding.state === 'doubt' || !isMost;
   const isKnown =
     watch.status === 'alerted' && watch.service === service && watch.isCauseUnclear === isCauseUnclear;
   return isKnown
     ? watch
-    : { ...watch, status: 'alerted', service, text: `${text}. Not restored: ${why}`, isCauseUnclear };
+    : {
+        until: watch.until,
+        status: 'alerted',
+        service,
+        text: `${text}. Not restored: ${why}`,
+        isCauseUnclear,
+        ...quote,
+      };
 }
 
 /** The change is judged afterwards. An alert is withdrawn, because requests fail before a failover is known. */

@@ -25,8 +25,12 @@ export function providerError(thrown: unknown, reason: ErrorReason, what: string
   return new ShoalError(reason, `${what}: ${plainText(describe(thrown))}`);
 }
 
-/** How the message of an error ends if the provider finds the requests too frequent. */
-export const rateLimited = 'the server answered 429';
+/** The provider finds the requests too frequent. */
+export class RateLimited extends ShoalError {
+  constructor(origin: string) {
+    super('sso-unavailable', `${origin}: the server answered 429`);
+  }
+}
 
 /** Dex answers like this both for a person who was removed and for a fault of its directory. */
 export class UnclearRefusal extends ShoalError {

@@ -1,7 +1,7 @@
 import { jsonObject, messageOf, type ProxySettings, ShoalError } from '@shoal/common';
 import { OutgoingError } from '../../base/outgoing/outgoing-error.js';
 import { asResponse, send } from '../../base/outgoing/send.js';
-import { UnclearRefusal } from './provider-error.js';
+import { RateLimited, UnclearRefusal } from './provider-error.js';
 
 interface Outgoing {
   readonly method: string;
@@ -53,11 +53,11 @@ export function createProviderFetch({
       const isRefusal = () =>
         method === 'POST' && jsonObject(answer.body.toString())?.['error'] === 'invalid_request';
       if (answer.status === 500 && isRefusal()) throw new UnclearRefusal(answer.url.origin);
-      if (answer.status >= 500 || answer.status === 429)
-        throw new Error(`the server answered ${answer.status}`);
+      if (answer.status === 429) throw new RateLimited(new URL(url).origin);
+      if (answer.status >= 500) throw new Error(`the server answered ${answer.status}`);
       return asResponse(answer);
     } catch (thrown) {
-      if (thrown instanceof UnclearRefusal) throw thrown;
+      if (thrown instanceof UnclearRefusal || thrown instanceof RateLimited) throw thrown;
       const advice =
         thrown instanceof OutgoingError && thrown.failure === 'untrusted' ? '; check sso.caFile' : '';
       throw new ShoalError('sso-unavailable', `${new URL(url).origin}: ${messageOf(thrown)}${advice}`);

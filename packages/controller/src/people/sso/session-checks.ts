@@ -5,7 +5,7 @@ import type { Session } from '../access/sessions.js';
 import type { User } from '../access/users.js';
 import type { SsoDeps } from './deps.js';
 import type { Grant, Provider } from './provider.js';
-import { rateLimited, UnclearRefusal } from './provider-error.js';
+import { RateLimited, UnclearRefusal } from './provider-error.js';
 import { requireRights, updateRights } from './provider-users.js';
 import { type Sealed, sealedWith } from './sealed.js';
 
@@ -159,7 +159,7 @@ export class SessionChecks {
       return { lasts: true, rights };
     } catch (thrown) {
       const error = ShoalError.from(thrown);
-      this.#isLimited ||= isPolled && error.message.endsWith(rateLimited);
+      this.#isLimited ||= isPolled && error instanceof RateLimited;
       const graceMs = error instanceof UnclearRefusal ? shortGraceMs : settings.gracePeriodMs;
       return { error, lasts: error.reason !== 'sso-denied' && now() < before.at + graceMs };
     } finally {

@@ -2,6 +2,7 @@ import type { Store } from '../../base/store/store.js';
 import { giveAccountIds } from './account-ids.js';
 import { giveAuditResults } from './audit-results.js';
 import { nameFailedNodes } from './failed-nodes.js';
+import { giveFailuresCodes, rewordGitAdvice } from './failure-codes.js';
 import { keepPublicAddresses } from './private-addresses.js';
 import { completeRevisions } from './revisions.js';
 import { completeRollouts } from './rollouts.js';
@@ -30,4 +31,6 @@ export const chain: readonly Step[] = [
   [6, completeRollouts],
   [6, countAttempts],
   [6, nameFailedNodes],
+  [6, giveFailuresCodes],
+  [6, rewordGitAdvice],
 ];

@@ -7,6 +7,7 @@ import {
   type Notice,
   type NoticeAction,
   type NoticeDraft,
+  quoteOf,
   retryText,
   seeAction,
 } from '@shoal/common';
@@ -62,8 +63,9 @@ function failureDraft(node: NodeView): Draft[] {
   const { undone, rollbackFailure } = failed.failure;
   const broken = rollbackFailure ? `, but ${rollbackFailure.service} didn't work after the rollback` : '';
   const again = undone && running !== null ? `. It runs revision ${running.revision} again${broken}` : '';
-  const text = `Revision ${failed.revision} failed on node ${name}: ${failureReason(failed.failure)}${again}`;
-  return [{ code: 'node-failed', text, actions: [show(node)] }];
+  const message = failureReason(failed.failure);
+  const text = `Revision ${failed.revision} failed on node ${name}: ${message}${again}`;
+  return [{ code: 'node-failed', text, ...quoteOf({ ...failed.failure, message }), actions: [show(node)] }];
 }
 
 /** The node keeps running as before, so only the change needs attention. */
@@ -73,8 +75,16 @@ function rejectionDraft(node: NodeView): Draft[] {
   const { service, step } = failed.failure;
   const where = service === '' ? step : `${service}/${step}`;
   const keeps = running === null ? '' : ` and keeps running revision ${running.revision}`;
-  const text = `Node ${name} rejected revision ${failed.revision} (${where})${keeps}: ${failureReason(failed.failure)}`;
-  return [{ code: 'change-rejected', text, actions: [correctAction(failed.revision), show(node)] }];
+  const message = failureReason(failed.failure);
+  const text = `Node ${name} rejected revision ${failed.revision} (${where})${keeps}: ${message}`;
+  return [
+    {
+      code: 'change-rejected',
+      text,
+      ...quoteOf({ ...failed.failure, message }),
+      actions: [correctAction(failed.revision), show(node)],
+    },
+  ];
 }
 
 function reachDraft(node: NodeView): Draft[] {

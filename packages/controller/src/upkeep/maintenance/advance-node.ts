@@ -1,4 +1,4 @@
-import { formatDuration, rewordReleased } from '@shoal/common';
+import { formatDuration } from '@shoal/common';
 import { exclusion, gateProblem, hostObstacle } from './conditions.js';
 import { controllerObstacle } from './controller-hosts.js';
 import {
@@ -62,8 +62,7 @@ function enter({ run, node, snapshot }: Turn, status: RunNode['status'], message
 function fail(turn: Turn, message: string, isSafe: boolean): RunNode {
   const { run, node, seen } = turn;
   const output = reportOf(run, node, seen.tasks)?.output ?? node.output;
-  const reason = rewordReleased(message, 'maintenance');
-  const text = node.undo === undefined ? reason : `not rolled back: ${reason}`;
+  const text = node.undo === undefined ? message : `not rolled back: ${message}`;
   return { ...end(turn, 'failed', text), output, staysDrained: run.drains && isChanging(node) && !isSafe };
 }
 

@@ -207,18 +207,6 @@ t.test("waiting for other nodes doesn't use up a node's time", async (t) => {
   t.equal(scene.set('c', {}, { presence: 'away' }).states, 'running: done checking preparing');
 });
 
-t.test("a failed gate doesn't advise the flag of a rollout", async (t) => {
-  const { run } = new Scene('ab')
-    .answer('a')
-    .answer('a')
-    .answer(
-      'a',
-      'failed',
-      'It is gone. If that is intended, apply it with --accept /sale, or add "/sale" to rollout.gate.accept in the spec',
-    );
-  t.equal(run.cause, 'a: It is gone. If that is intended, add "/sale" to rollout.gate.accept in the spec');
-});
-
 t.test('a restart begins with the unhealthy nodes', async (t) => {
   const { nodes } = new Scene('ab').set('b', unhealthy);
   const kind: MaintenanceKind = {
