@@ -674,7 +674,14 @@ export const subjects: readonly Subject[] = [
   ),
 
   // The project itself. `npm test` checks the other documents.
-  subject([integration('released/')], [integration('released'), lab('controllers/controllers-migrate.')]),
+  subject(
+    [integration('released/')],
+    [
+      integration('released'),
+      controller('recovery/migrations/chain'),
+      lab('controllers/controllers-migrate.'),
+    ],
+  ),
   subject(
     [['blueprints/', 'blueprint-kit/', 'scripts/programs/oldest-python.mjs']],
     [

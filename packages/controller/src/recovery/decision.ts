@@ -135,9 +135,7 @@ function withReportedDrains({ local, reports }: RecoverySnapshot): Merged {
     // So does a refused version.
     for (const { failed } of [report, ...(report.changes ?? [])])
       if (failed?.failure.undone === false) stopped.push(failed.failure.service);
-    const services = (report.draining ?? []).filter(
-      (name) => asked.includes(name) || !stopped.includes(name),
-    );
+    const services = report.draining.filter((name) => asked.includes(name) || !stopped.includes(name));
     const agrees = asked.includes('*') ? services.length > 0 : asked.join() === services.join();
     if (isSettled(report) && !agrees) snapshot.set(keys.drain(node), { node, services });
   }

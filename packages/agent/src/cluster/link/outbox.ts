@@ -111,7 +111,8 @@ export class Outbox {
     const first = taken[0];
     if (this.#droppedEvents > 0 && first !== undefined) {
       const text = `[shoal] ${this.#droppedEvents} earlier lines were dropped while the controller was unreachable`;
-      taken.unshift({ ...first, kind: 'output', text });
+      const { parts: _parts, code: _code, ...place } = first;
+      taken.unshift({ ...place, kind: 'output', text });
       this.#droppedEvents = 0;
     }
     return taken;

@@ -1,3 +1,4 @@
+import type { StepEvent } from '@shoal/common';
 import type { Phase, Progress } from '../context/progress.js';
 import type { AttemptBegin } from './journal.js';
 
@@ -17,7 +18,13 @@ export class AttemptProgress {
     this.#progress.enter(this, phase);
   }
 
-  event(service: string, step: string, kind: StepEventKind, text: string): void {
-    this.#progress.event({ ...this.#manifest, service, step, kind, text });
+  event(
+    service: string,
+    step: string,
+    kind: StepEventKind,
+    text: string,
+    codes: Pick<StepEvent, 'code' | 'parts'> = {},
+  ): void {
+    this.#progress.event({ ...this.#manifest, service, step, kind, text, ...codes });
   }
 }

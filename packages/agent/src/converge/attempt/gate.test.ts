@@ -81,7 +81,7 @@ t.test('a long wait is reported with its cause, once for each cause', async (t) 
     healthy: ms > 60_000,
     detail: ms < 2000 ? 'refused' : ms < 30_000 ? 'loading' : 'no primary',
   });
-  const progress = { event: (...words: string[]) => void events.push(words.join(' ')) };
+  const progress = { event: (...words: unknown[]) => void events.push(words.join(' ')) };
   const health = { url: 'http://web/', intervalMs: 500, timeoutMs: 1, healthyForMs: 0, deadlineMs: 90_000 };
   await passGate({ ...service, health }, { ...context, progress, host: { ...host, clock, probe } });
   t.same(events, [

@@ -13,6 +13,9 @@ export function reportFailure(
   if (thrown instanceof Interrupted || signals.ending.aborted) return new Interrupted();
   if (thrown instanceof Superseded) return thrown;
   const error = StepFailed.of(service.name, step, thrown);
-  progress.event(error.failure.service, error.failure.step, 'failed', error.message);
+  const { failure } = error;
+  progress.event(failure.service, failure.step, 'failed', error.message, {
+    parts: [...(failure.parts ?? [])],
+  });
   return error;
 }

@@ -73,7 +73,7 @@ async function claim(run: RunName, version: string, attempt: AttemptContext): Pr
 async function follow(name: RunName, attempt: AttemptContext): Promise<string> {
   const { host, signals, progress, tasks } = attempt;
   const step = taskStep(name.task);
-  progress.event(name.service, step, 'started', `running the task ${name.task}`);
+  progress.event(name.service, step, 'started', `running the task ${name.task}`, { code: 'task-run' });
   const stream = streamOutput(name, attempt);
   let run = await tasks.look(name);
   while (run?.result === 'running') {

@@ -1,4 +1,4 @@
-import type { StepEvent } from '@shoal/common';
+import { redactTexts, type StepEvent } from '@shoal/common';
 import type { Clock } from '../../host/clock.js';
 import type { Encryption } from '../model/encryption.js';
 import type { ConvergeListener } from './listener.js';
@@ -64,7 +64,9 @@ export class Progress {
   }
 
   event(event: Omit<StepEvent, 'atMs' | 'text'> & { readonly text: string }): void {
-    const text = this.#secrets.redactor.text(event.text);
-    this.#listener.stepEvent({ ...event, text, atMs: this.#clock.now() });
+    const { redactor } = this.#secrets;
+    const text = redactor.text(event.text);
+    const parts = event.parts && { parts: redactTexts(event.parts, redactor) };
+    this.#listener.stepEvent({ ...event, text, ...parts, atMs: this.#clock.now() });
   }
 }

@@ -78,7 +78,7 @@ test('a deploy prints phases, and neither diffs nor the replies of load balancer
     working('a'),
     diff('a', 'x'),
     step('a', 'unpack', 'started', 'missing'),
-    step('a', 'task.migrate', 'started', 'running the task migrate'),
+    { ...step('a', 'task.migrate', 'started', 'running the task migrate'), code: 'task-run' },
     step('a', 'drain', 'started', 'asked'),
     step('a', 'health', 'output', 'healthy'),
     step('a', 'drain', 'done', 'accepts requests again'),

@@ -70,14 +70,13 @@ export function diffFilter(paint: Palette): StepFilter {
 }
 
 /** The phase that an event begins, to precede the service's name. */
-function phaseOf({ step, kind, text }: StepEventView): string | undefined {
+function phaseOf({ step, kind, code }: StepEventView): string | undefined {
   if (kind === 'undone') return 'rolling back';
   // A health check that passes at once reports nothing. It follows the start of the process.
   if (step === 'run' && kind === 'done') return stepActivities.get('health');
   // These two report no start.
   if (kind !== 'started' && step !== 'health' && step !== 'rehearsal') return undefined;
-  // The step that writes a task's unit has the same name as its run.
-  const isTask = step.startsWith('task.') && text.startsWith('running the task');
+  const isTask = code === 'task-run';
   return (
     stepActivities.get(step) ?? (isTask ? `running the task ${step.slice('task.'.length)} of` : 'updating')
   );

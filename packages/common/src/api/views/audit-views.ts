@@ -23,7 +23,7 @@ export interface AuditEntry {
   readonly result: AuditResult;
   /** The entry stands for this many refused attempts. */
   readonly count?: Integer;
-  /** It was written outside the chain, usually by an earlier version. The chain doesn't prove its origin. */
+  /** It was written outside the chain, usually before that began. The chain doesn't prove its origin. */
   readonly imported?: boolean;
   /** Its number in the chain. */
   readonly sequence?: Integer;

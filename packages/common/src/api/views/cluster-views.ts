@@ -86,7 +86,7 @@ export interface DrainedNode {
   readonly node: string;
   /** `*` means all services. */
   readonly services: readonly string[];
-  /** Who made the latest request; null if an earlier version didn't record it. */
+  /** Who made the latest request; null: unknown. */
   readonly by: string | null;
   readonly at: Timestamp | null;
 }

@@ -48,7 +48,7 @@ export interface MaintenanceRunView {
   readonly status: 'running' | 'stopping' | 'undoing' | 'succeeded' | 'failed' | 'aborted';
   /** Why it failed or was aborted; empty otherwise. */
   readonly cause: string;
-  /** The node that `cause` quotes. Absent: none, or the run is from before 0.4. */
+  /** The node that `cause` quotes. Absent: none. */
   readonly failedNode?: string;
   readonly by: string;
   /** How many nodes are changed at once, after the first one. */

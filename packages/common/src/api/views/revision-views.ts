@@ -17,7 +17,7 @@ export interface RevisionView {
   /** That of the text as it was sent. Absent unless the controller wrote uploads into it. */
   readonly sentHash?: string;
   readonly basedOn: Integer;
-  /** Absent if an older version of Shoal committed it. */
+  /** What it changed. */
   readonly summary?: RevisionSummary;
   /** Absent unless the controller took it from Git. */
   readonly commit?: RevisionCommit;

@@ -1,13 +1,22 @@
 import type { ErrorObject } from 'ajv/dist/2020.js';
 import { hasEnoughProblems } from '../errors/problems.js';
+import type { Problem } from '../errors/shoal-error.js';
 import { groupBy } from '../maps.js';
 import { candidatesFor, describeMistake, duplicateIndex } from './describe-mistake.js';
 import { nearest } from './nearest.js';
 import type { Validator } from './validator.js';
 import type { DocumentPath } from './yaml-document.js';
 
+/** What programs can tell about a problem without reading its message. */
+export type ProblemCode = Pick<Problem, 'code' | 'key'>;
+
+/** The code of a mistake, for its problem. */
+export function problemCode({ code, key }: ProblemCode): ProblemCode {
+  return { ...(code && { code }), ...(key !== undefined && { key }) };
+}
+
 /** A part of a value that doesn't fit its schema. */
-export interface Mistake {
+export interface Mistake extends ProblemCode {
   readonly path: DocumentPath;
   /** Whether the key or the value is wrong. */
   readonly part: 'key' | 'value';
@@ -45,6 +54,7 @@ export function findMistakes(
       ...placeOf(error, path),
       message: describeMistake(error, path, nameOf),
       keyword: error.keyword,
+      ...codeOf(error),
     };
     const key = JSON.stringify([mistake.path, mistake.message]);
     if (!seen.has(key)) mistakes.push(...revise(mistake));
@@ -85,6 +95,12 @@ function isExplained(error: ErrorObject, unknownKeys: readonly ErrorObject[]): b
       nearest(String(other.params['additionalProperty']), candidatesFor(other)) ===
       error.params['missingProperty'],
   );
+}
+
+function codeOf({ keyword, params, propertyName }: ErrorObject): ProblemCode {
+  if (params['missingProperty'] !== undefined) return { code: 'key-missing', key: params['missingProperty'] };
+  if (propertyName !== undefined) return { code: 'key-invalid' };
+  return keyword === 'minLength' && params['limit'] === 1 ? { code: 'text-empty' } : {};
 }
 
 function placeOf(error: ErrorObject, path: DocumentPath): Pick<Mistake, 'path' | 'part'> {

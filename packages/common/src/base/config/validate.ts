@@ -2,7 +2,7 @@ import { problemsError } from '../errors/problems.js';
 import type { ErrorReason } from '../errors/reasons.js';
 import type { Problem } from '../errors/shoal-error.js';
 import { coerceQuoted } from './coerce-quoted.js';
-import { findMistakes } from './schema-mistakes.js';
+import { findMistakes, problemCode } from './schema-mistakes.js';
 import type { Validator } from './validator.js';
 import type { DocumentPath, YamlDocument } from './yaml-document.js';
 
@@ -27,10 +27,11 @@ export function validationProblems(
   validator: Validator<unknown>,
   nameOf?: (path: DocumentPath) => string,
 ): Problem[] {
-  return findMistakes(validator, document.value, [], nameOf).map(({ path, part, message }) => ({
+  return findMistakes(validator, document.value, [], nameOf).map(({ path, part, message, ...rest }) => ({
     message,
     path: pointer(path),
     position: document.positionOf(path, part),
+    ...problemCode(rest),
   }));
 }
 

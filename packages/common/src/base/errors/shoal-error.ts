@@ -47,6 +47,12 @@ export interface Problem {
   readonly position?: SourcePosition;
   /** The required parameter that the service at `path` lacks. */
   readonly missing?: string;
+  /**
+   * `key-missing`: the mapping at `path` lacks `key`. `key-invalid`: the last key of `path` isn't a valid name.
+   * `text-empty`: the text at `path` must not be empty. Absent: none of these.
+   */
+  readonly code?: string;
+  readonly key?: string;
 }
 
 export interface ShoalErrorOptions {

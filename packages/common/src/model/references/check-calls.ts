@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import { formatPath } from '../../base/config/describe-mistake.js';
-import { findMistakes } from '../../base/config/schema-mistakes.js';
+import { findMistakes, type ProblemCode } from '../../base/config/schema-mistakes.js';
 import { compileSchema } from '../../base/config/validator.js';
 import type { DocumentPath } from '../../base/config/yaml-document.js';
 import type { BlueprintSet } from '../blueprint/blueprint-set.js';
@@ -12,7 +12,7 @@ import { callOf } from './calls.js';
 import { mappingEntries } from './implied-calls.js';
 
 /** A problem at a path within a service. */
-export interface ReferenceFinding {
+export interface ReferenceFinding extends ProblemCode {
   readonly path: DocumentPath;
   readonly message: string;
 }

@@ -2,6 +2,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { coerceQuoted } from '../../base/config/coerce-quoted.js';
 import { formatPath } from '../../base/config/describe-mistake.js';
 import { meantOrKnown } from '../../base/config/nearest.js';
+import { problemCode } from '../../base/config/schema-mistakes.js';
 import { pointer } from '../../base/config/validate.js';
 import type { JsonSchema } from '../../base/config/validator.js';
 import type { DocumentPath, YamlDocument } from '../../base/config/yaml-document.js';
@@ -72,7 +73,12 @@ export interface SpecContext {
   readonly isStored?: boolean;
 }
 
-type Report = (path: DocumentPath, message: string, part?: 'key' | 'value', missing?: string) => void;
+type Report = (
+  path: DocumentPath,
+  message: string,
+  part?: 'key' | 'value',
+  more?: Pick<Problem, 'missing' | 'code' | 'key'>,
+) => void;
 
 /**
  * Checks everything in a spec that depends on blueprints and nodes. Throws `invalid_input` with the first
@@ -91,9 +97,9 @@ export function checkSpec(
   const warnings: Problem[] = [];
   const reportTo =
     (list: Problem[]): Report =>
-    (path, message, part = 'value', missing) => {
+    (path, message, part = 'value', more) => {
       const position = source.positionOf(path, part);
-      list.push({ message, path: pointer(path), position, ...(missing && { missing }) });
+      list.push({ message, path: pointer(path), position, ...more });
       if (hasEnoughProblems(problems)) throw problemsError(problems, 'spec-invalid');
     };
   const report = reportTo(problems);
@@ -133,12 +139,12 @@ export function checkSpec(
       hasController,
       report,
     );
-    for (const { path, message } of [
+    for (const { path, message, ...rest } of [
       ...addressMistakes(service, spec, blueprints),
       ...taskMistakes(service, blueprint, spec),
       ...sharedDataMistakes(name, { spec, blueprints, nodes: context.nodes }),
     ])
-      report(['services', name, ...path], message);
+      report(['services', name, ...path], message, 'value', problemCode(rest));
     for (const { path, message } of literalReferences(service, referable))
       reportTo(warnings)(['services', name, ...path], message);
     const unshared = unsharedDataWarning(service, context.nodes);
@@ -319,7 +325,7 @@ function checkParams(
           : joinedMistakes(schema, value, place)) {
           const within = mistake.path.slice(place.length);
           const advice = meantReference(schemaAt(schema, within), valueAt(value, within), stored);
-          report(mistake.path, mistake.message + advice, mistake.part);
+          report(mistake.path, mistake.message + advice, mistake.part, problemCode(mistake));
         }
       }
     }
@@ -380,6 +386,6 @@ function checkMissing(
     if (without.length === 0) continue;
     const where = without.length === placed.length ? '' : ` on ${without.join(', ')}`;
     const what = `missing parameter "${name}" of blueprint "${blueprint.name}"${where}`;
-    report(path, `${what}: ${schema.description}`, 'key', name);
+    report(path, `${what}: ${schema.description}`, 'key', { missing: name });
   }
 }

@@ -84,7 +84,7 @@ function validated(root: SourcedValue, overlay: SourcedValue | undefined): Spec 
     );
   } catch (thrown) {
     const { problems } = ShoalError.from(thrown);
-    const isMissing = ({ message }: Problem): boolean => message.startsWith('missing key');
+    const isMissing = ({ code }: Problem): boolean => code === 'key-missing';
     if (overlay === undefined || !problems.some(isMissing)) throw thrown;
     const located = problems.map((problem) =>
       isMissing(problem) && membersOf(overlay).size === 0

@@ -19,14 +19,11 @@ export function fieldText(message: string): string {
 }
 
 /** A missing key is reported at its mapping, but belongs to its own field. */
-function placed(path: readonly string[], message: string): Mistake {
-  const [, key] = /^missing key "([^"]+)" in \S+$/.exec(message) ?? [];
+function placed(path: readonly string[], { message, code, key }: Problem): Mistake {
   if (key !== undefined) return { path: [...path, key], text: 'This is required' };
-  if (message.includes(': expected at least 1 character')) return { path, text: 'This is required' };
-  const [, expected] = /^bad key ".*" in \S+: (expected .*)$/s.exec(message) ?? [];
-  return expected === undefined
-    ? { path, text: fieldText(message) }
-    : { path, text: fieldText(expected), isOfKey: true };
+  if (code === 'text-empty') return { path, text: 'This is required' };
+  if (code !== 'key-invalid') return { path, text: fieldText(message) };
+  return { path, text: fieldText(message.slice(message.lastIndexOf(': expected ') + 2)), isOfKey: true };
 }
 
 /** Sorts the controller's problems into those of a service, and the texts of all others. */
@@ -35,13 +32,14 @@ export function sortProblems(
   service: string,
 ): { own: Mistake[]; others: string[] } {
   const [own, others]: [Mistake[], string[]] = [[], []];
-  for (const { path: pointer = '', message, missing } of problems) {
+  for (const problem of problems) {
+    const { path: pointer = '', message, missing } = problem;
     const [, root, name, ...path] = pointer
       .split('/')
       .map((key) => key.replaceAll('~1', '/').replaceAll('~0', '~'));
     if (root !== 'services' || name !== service) others.push(message);
     else if (missing !== undefined) own.push({ path: ['params', missing], text: 'This is required' });
-    else own.push(placed(path, message));
+    else own.push(placed(path, problem));
   }
   return { own, others };
 }

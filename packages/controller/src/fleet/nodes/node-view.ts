@@ -48,7 +48,7 @@ function statusOf({ measured, connected, member, desired }: KnownNode): NodeView
   // Load balancers don't use it, even if it is healthy.
   if (member === 'dead') return 'unreachable';
   if (desired !== null && desired.hash !== measured.runningHash) return 'behind';
-  return (measured.drifts ?? []).length > 0 ? 'drifted' : 'ok';
+  return measured.drifts.length > 0 ? 'drifted' : 'ok';
 }
 
 /** An offline node can't report that its lease has ended. */

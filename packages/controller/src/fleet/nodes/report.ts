@@ -32,16 +32,15 @@ export interface MeasuredState {
   /** Number of the last offer that the agent handled; absent: unknown. */
   readonly attempt?: number;
   readonly services: readonly ServiceStatusView[];
-  /** Absent if an earlier version stored it; null: not reported. */
-  readonly gossipKeys?: GossipKeyState | null;
-  /** Drained services. Absent if an earlier version stored it. */
-  readonly draining?: readonly string[];
+  /** Null: not reported. */
+  readonly gossipKeys: GossipKeyState | null;
+  /** Drained services. */
+  readonly draining: readonly string[];
   /** Time that its running change needs for open requests. Absent: none. */
   readonly extraTimeMs?: number;
-  /** Absent if an earlier version stored it. */
-  readonly drifts?: readonly DriftView[];
-  /** Absent if an earlier version stored it; null: the agent doesn't report it. */
-  readonly lease?: NodeLeaseView | null;
+  readonly drifts: readonly DriftView[];
+  /** Null: not reported. */
+  readonly lease: NodeLeaseView | null;
   /** Absent: it isn't retrying anything. */
   readonly retry?: RetryView;
   /** Absent: the agent doesn't report them. */
@@ -274,11 +273,11 @@ export function mergeReport(known: MeasuredState | null, report: NodeReport__Out
     state: state ?? known.state,
     convergingHash: state === undefined ? known.convergingHash : report.convergingHash,
     services: report.services.length > 0 ? servicesOf(report) : known.services,
-    gossipKeys: gossipKeysOf(report) ?? known.gossipKeys ?? null,
-    draining: state === undefined ? (known.draining ?? []) : report.draining,
+    gossipKeys: gossipKeysOf(report) ?? known.gossipKeys,
+    draining: state === undefined ? known.draining : report.draining,
     ...extraTimeIn(state === undefined ? known : report),
-    drifts: driftsOf(report) ?? known.drifts ?? [],
-    lease: leaseOf(report) ?? known.lease ?? null,
+    drifts: driftsOf(report) ?? known.drifts,
+    lease: leaseOf(report) ?? known.lease,
     ...dealtWith,
     ...retry,
     ...evidenceOf(hasRunning ? report.evidence : known.evidence),

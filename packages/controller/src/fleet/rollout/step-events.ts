@@ -1,4 +1,4 @@
-import { type Logger, SerialQueue, type StepEventView } from '@shoal/common';
+import { type FailurePart, type Logger, quoteOf, SerialQueue, type StepEventView } from '@shoal/common';
 import { decodeJson, numberKey, putJson } from '../../base/store/json.js';
 import { keys } from '../../base/store/keys.js';
 import type { Store } from '../../base/store/store.js';
@@ -34,13 +34,13 @@ export class StepEvents {
     await this.flush();
   }
 
-  /** Adds an event. Returns it as stored (long texts are cut), or undefined if the rollout has too many. */
-  append(event: StepEventView): StepEventView | undefined {
+  /** Adds an event, whose text has the codes `parts`. Returns it as stored (long texts are cut), or undefined if the rollout has too many. */
+  append(event: StepEventView, parts: readonly FailurePart[] = []): StepEventView | undefined {
     const pending = this.#pending.get(event.revision) ?? [];
     const held = (this.#counts.get(event.revision)?.events ?? 0) + pending.length;
     if (held > keptPerRollout) return undefined;
     const text = held === keptPerRollout ? '(later events are not kept)' : event.text.slice(0, longestText);
-    const kept = { ...event, text };
+    const kept = { ...event, text, ...(held < keptPerRollout && quoteOf({ message: text, parts })) };
     pending.push(kept);
     this.#pending.set(event.revision, pending);
     return kept;

@@ -1,21 +1,12 @@
-import { execFile } from 'node:child_process';
-import { randomBytes } from 'node:crypto';
-import { existsSync } from 'node:fs';
 import { readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { promisify } from 'node:util';
 import { ShoalError, type SigningKey, version, wordParts } from '@shoal/common';
-import { needs } from '@shoal/common/testing/needs';
 import t from 'tap';
-import { startEtcd } from '../../base/etcd/etcd.test.support.js';
-import { claimPrefix, EtcdClient, EtcdStore } from '../../base/etcd/index.js';
-import { copyData } from '../../base/store/copy.js';
 import { getJson, listJson, putJson } from '../../base/store/json.js';
 import { keys } from '../../base/store/keys.js';
 import { MemoryStore } from '../../base/store/memory-store.js';
 import { isRestored } from '../../base/store/restored.js';
 import type { Store } from '../../base/store/store.js';
-import { wrapStore } from '../../base/store/wrap-store.js';
 import { desiredManifest, Targets } from '../../fleet/nodes/targets.js';
 import type { RolloutNode } from '../../fleet/rollout/state.js';
 import type { Header } from '../../fleet/rollout/stored.js';
@@ -26,37 +17,11 @@ import { type RevisionRecord, Revisions } from '../../records/manifests/revision
 import { withStore } from '../backup/store-copies.js';
 import { openCopy } from '../checkpoint.js';
 import { readOutline } from '../snapshot.js';
-import {
-  migrateCopy,
-  migrateStore,
-  type Program,
-  readStoreVersion,
-  storeFormat,
-  thisProgram,
-} from './migrate-store.js';
+import { migrateCopy, migrateStore, readStoreVersion, storeFormat, thisProgram } from './migrate-store.js';
+import { crashingAt, lastRelease, migrate, released, saved, unpacked } from './saved-stores.test.support.js';
 
-const released = join(import.meta.dirname, '../../../../../test/integration/released');
 const archives = (await readdir(released, { recursive: true })).filter((name) => name.endsWith('.tar.gz'));
 const isBackup = (archive: string): boolean => archive.endsWith('/backup.tar.gz');
-const root = t.testdir();
-/** It recorded format 2. */
-const lastRelease: Program = { version: '0.4.0', chain: thisProgram.chain.slice(0, 1) };
-
-const migrate = (store: Store, program = thisProgram) => migrateStore(store, program, async () => undefined);
-
-async function unpacked(archive: string): Promise<string> {
-  const directory = join(root, archive.replace('/', '-'));
-  if (!existsSync(directory))
-    await promisify(execFile)('tar', ['-xzf', join(released, archive), `--one-top-level=${directory}`]);
-  return directory;
-}
-
-async function saved(archive: string): Promise<Store> {
-  const store = new MemoryStore();
-  await withStore(join(await unpacked(archive), 'controller'), (from) => copyData(from, store));
-  return store;
-}
-
 async function textsUnder(store: Store, prefix: string): Promise<string[]> {
   const entries = await store.list(prefix, { limit: 10_000 });
   return entries.map(({ key, value }) => `${key} ${Buffer.from(value)}`);
@@ -87,14 +52,6 @@ async function invariantsOf(store: Store): Promise<unknown[]> {
     (await listJson<RevisionRecord>(store, keys.revisions)).map(({ door, summary, ...rest }) => rest),
     await Promise.all(prefixes.map((prefix) => textsUnder(store, prefix))),
   ];
-}
-
-/** A store whose process ends before the transaction with this number, from 0. */
-function crashingAt(store: Store, transaction: number): Store {
-  let left = transaction;
-  return wrapStore(store, {
-    transact: (next) => (left-- > 0 ? store.transact(next) : Promise.reject(new Error('crash'))),
-  });
 }
 
 for (const archive of archives.filter((one) => !isBackup(one))) {
@@ -183,50 +140,3 @@ t.test("a damaged value, and a spec that doesn't parse, don't stop the conversio
   t.same((await store.get(damaged.key))?.value, damaged.value);
   t.has((await getJson(store, keys.revision(1)))?.value, { summary: { text: 'Its changes are unknown' } });
 });
-
-t.test(
-  'in etcd, 5,000 nodes and 10,000 revisions are converted, despite a crash',
-  { skip: needs('etcd') },
-  async (t) => {
-    const old = await saved('46fb25b1/controller.tar.gz');
-    const like = async (key: string) => (await getJson<object>(old, key))?.value;
-    const [node, target] = [await like(keys.node('node-1')), await like(keys.target('node-1'))];
-    const [record, header] = [await like(keys.revision(3)), await like(keys.rollout(3))];
-    const numbers = (count: number) => Array.from({ length: count }, (_, index) => index + 4);
-    const failure = { service: 'web', step: 'conf', message: 'It broke', output: '', undone: true };
-    await old.transact({
-      writes: [
-        ...numbers(5000).flatMap((number) => {
-          const name = `node-${number}`;
-          return [
-            putJson(keys.node(name), { ...node, name }),
-            putJson(keys.target(name), { ...target, node: name }),
-            putJson(keys.rolloutNodes(3) + name, { node: name, failure }),
-          ];
-        }),
-        ...numbers(10_000).flatMap((number) => [
-          putJson(keys.revision(number), { ...record, number }),
-          putJson(keys.rollout(number), { ...header, revision: number, from: number - 1 }),
-        ]),
-        putJson(keys.head, { latest: 10_003, active: 10_003 }),
-      ],
-    });
-    const client = await EtcdClient.open((await startEtcd(t)).settings(), randomBytes(32));
-    t.teardown(() => client.close());
-    await claimPrefix(client);
-    const store = await EtcdStore.open(client);
-    await copyData(old, store);
-    const started = performance.now();
-    await t.rejects(migrate(crashingAt(store, 150)), /crash/);
-    await t.rejects(migrate(store, lastRelease), /only reads formats up to 2/);
-    await migrate(store);
-    t.comment(`converted in ${Math.round(performance.now() - started)} ms`);
-    t.equal(
-      (await listJson<RevisionRecord>(store, keys.revisions)).filter(({ door }) => door === null).length,
-      10_003,
-    );
-    t.equal((await listJson<Header>(store, keys.rollouts)).filter(({ services }) => services).length, 10_003);
-    const nodes = await listJson<RolloutNode>(store, keys.rolloutNodes(3));
-    t.equal(nodes.filter(({ failure }) => failure?.parts).length, 5000);
-  },
-);

@@ -333,11 +333,14 @@ class ControlLink implements SessionListener {
 
   stepEvents(events: readonly StepEvent__Output[]): void {
     const latest = this.#deps.latestRevision();
-    for (const { revision, service, step, kind, text, atMs } of events) {
+    for (const { revision, service, step, kind, text, atMs, parts, code } of events) {
       // Events for unknown revisions would be stored forever.
       if (!Number.isInteger(revision) || revision < 1 || revision > latest) continue;
       const event = { node: this.#node, revision, service, step, kind, text, at: atMs };
-      const kept = this.#deps.stepEvents.append(event);
+      const kept = this.#deps.stepEvents.append(
+        { ...event, ...(code && { code: code.slice(0, 64) }) },
+        parts,
+      );
       if (kept !== undefined) this.#deps.events.publish({ type: 'step', event: kept });
     }
   }

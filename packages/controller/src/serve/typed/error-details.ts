@@ -49,9 +49,9 @@ export function withDetails(status: Pick<StatusObject, 'code' | 'details'>, requ
 }
 
 /** A problem with a position is inside a text, such as the spec, and its path is one in that text. */
-function violation({ message, path = '', position }: Problem, request: Message): Buffer {
+function violation({ message, path = '', position, key }: Problem, request: Message): Buffer {
   // The path of a missing key is that of the object around it.
-  const keys = [...path.split('/').slice(1), ...(/^missing key "(.*?)"/.exec(message)?.slice(1) ?? [])];
+  const keys = [...path.split('/').slice(1), ...(key === undefined ? [] : [key])];
   if (position === undefined) return pack([1, fieldPath(request, keys)], [2, shorten(message)]);
   const field = request.fields.some(({ name }) => name === 'spec') ? 'spec' : '';
   return pack([1, field], [2, shorten(`${position.file}:${position.line}:${position.column}: ${message}`)]);

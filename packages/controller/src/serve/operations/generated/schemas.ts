@@ -411,6 +411,10 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
         description:
           'Only in `status.get`: it repeats one of the `causes`, or reports its effect. Absent: no.',
       },
+      failure: {
+        $ref: '#/components/schemas/QuotedFailure',
+        description: 'Absent: the text quotes none, or it has no codes.',
+      },
       message: {
         type: 'string',
         description: '`text` and `actions` as one text, without the last full stop.',
@@ -456,6 +460,24 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
     required: ['what', 'more'],
     additionalProperties: false,
   },
+  QuotedFailure: {
+    type: 'object',
+    properties: {
+      message: { type: 'string' },
+      parts: { type: 'array', items: { $ref: '#/components/schemas/FailurePart' } },
+    },
+    required: ['message', 'parts'],
+    additionalProperties: false,
+  },
+  FailurePart: {
+    type: 'object',
+    properties: {
+      code: { type: 'string' },
+      args: { type: 'object', additionalProperties: { type: 'string' } },
+    },
+    required: ['code', 'args'],
+    additionalProperties: false,
+  },
   DrainedNode: {
     description: 'Services of a node that an operator drained.',
     type: 'object',
@@ -464,7 +486,7 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
       services: { type: 'array', items: { type: 'string' }, description: '`*` means all services.' },
       by: {
         anyOf: [{ type: 'string' }, { type: 'null' }],
-        description: "Who made the latest request; null if an earlier version didn't record it.",
+        description: 'Who made the latest request; null: unknown.',
       },
       at: {
         anyOf: [
@@ -641,6 +663,8 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
       path: { type: 'string' },
       position: { $ref: '#/components/schemas/SourcePosition' },
       missing: { type: 'string' },
+      code: { type: 'string' },
+      key: { type: 'string' },
     },
     required: ['message'],
     additionalProperties: false,
@@ -755,11 +779,7 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
         description:
           'Only from `rollout.get`, while the canary runs the revision and no other node has started.',
       },
-      services: {
-        type: 'array',
-        items: { type: 'string' },
-        description: 'The services that it changes. Absent in rollouts from before version 0.4.',
-      },
+      services: { type: 'array', items: { type: 'string' }, description: 'The services that it changes.' },
       queued: {
         $ref: '#/components/schemas/Queued',
         description:
@@ -827,6 +847,10 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
         description:
           'Only in `status.get`: it repeats one of the `causes`, or reports its effect. Absent: no.',
       },
+      failure: {
+        $ref: '#/components/schemas/QuotedFailure',
+        description: 'Absent: the text quotes none, or it has no codes.',
+      },
     },
     required: ['code', 'severity', 'subject', 'text', 'at', 'actions'],
     additionalProperties: false,
@@ -873,7 +897,7 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
         type: 'array',
         items: { $ref: '#/components/schemas/Evidence' },
         description:
-          'For each service that changed. Absent until the node has succeeded, and in rollouts of earlier versions.',
+          'For each service that changed. Absent until the node has succeeded, or if none was recorded.',
       },
     },
     required: ['node', 'status', 'batch', 'previous', 'startedAt', 'endedAt', 'failure'],
@@ -910,15 +934,6 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
       },
     },
     required: ['service', 'step', 'message', 'output', 'undone'],
-    additionalProperties: false,
-  },
-  FailurePart: {
-    type: 'object',
-    properties: {
-      code: { type: 'string' },
-      args: { type: 'object', additionalProperties: { type: 'string' } },
-    },
-    required: ['code', 'args'],
     additionalProperties: false,
   },
   RollbackFailure: {
@@ -992,6 +1007,10 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
         type: 'boolean',
         description:
           "Something else may be the cause, or most changed nodes are fine. Undoing the revision isn't advised then.",
+      },
+      failure: {
+        $ref: '#/components/schemas/QuotedFailure',
+        description: 'Absent: the text quotes none, or it has no codes.',
       },
     },
     required: ['status', 'until', 'service', 'text'],
@@ -1553,10 +1572,7 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
         description: 'That of the text as it was sent. Absent unless the controller wrote uploads into it.',
       },
       basedOn: { type: 'integer' },
-      summary: {
-        $ref: '#/components/schemas/RevisionSummary',
-        description: 'Absent if an older version of Shoal committed it.',
-      },
+      summary: { $ref: '#/components/schemas/RevisionSummary', description: 'What it changed.' },
       commit: {
         $ref: '#/components/schemas/RevisionCommit',
         description: 'Absent unless the controller took it from Git.',
@@ -1595,6 +1611,15 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
       kind: { type: 'string' },
       text: { type: 'string' },
       at: { type: 'integer', description: 'Milliseconds since the epoch.', format: 'epoch-ms', minimum: 0 },
+      failure: {
+        $ref: '#/components/schemas/QuotedFailure',
+        description: 'Absent: the text quotes none, or it has no codes.',
+      },
+      code: {
+        type: 'string',
+        description:
+          "`task-run`: it starts the run of a task, whose unit's step has the same id. Absent: nothing special.",
+      },
     },
     required: ['node', 'revision', 'service', 'step', 'kind', 'text', 'at'],
     additionalProperties: false,
@@ -1983,10 +2008,7 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
           '`stopping`: after a failure or an abort, the nodes in progress finish; `undoing`: changed nodes are rolled back; `succeeded`: no node failed, but some may have been skipped.',
       },
       cause: { type: 'string', description: 'Why it failed or was aborted; empty otherwise.' },
-      failedNode: {
-        type: 'string',
-        description: 'The node that `cause` quotes. Absent: none, or the run is from before 0.4.',
-      },
+      failedNode: { type: 'string', description: 'The node that `cause` quotes. Absent: none.' },
       by: { type: 'string' },
       batch: { type: 'integer', description: 'How many nodes are changed at once, after the first one.' },
       startedAt: {
@@ -3142,10 +3164,7 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
         description: 'That of the text as it was sent. Absent unless the controller wrote uploads into it.',
       },
       basedOn: { type: 'integer' },
-      summary: {
-        $ref: '#/components/schemas/RevisionSummary',
-        description: 'Absent if an older version of Shoal committed it.',
-      },
+      summary: { $ref: '#/components/schemas/RevisionSummary', description: 'What it changed.' },
       commit: {
         $ref: '#/components/schemas/RevisionCommit',
         description: 'Absent unless the controller took it from Git.',
@@ -4225,11 +4244,7 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
         description:
           'Only from `rollout.get`, while the canary runs the revision and no other node has started.',
       },
-      services: {
-        type: 'array',
-        items: { type: 'string' },
-        description: 'The services that it changes. Absent in rollouts from before version 0.4.',
-      },
+      services: { type: 'array', items: { type: 'string' }, description: 'The services that it changes.' },
       queued: {
         $ref: '#/components/schemas/Queued',
         description:
@@ -6027,6 +6042,10 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
         anyOf: [{ type: 'string' }, { type: 'null' }],
         description: 'The page of the console with details; null if there is none.',
       },
+      failure: {
+        $ref: '#/components/schemas/QuotedFailure',
+        description: 'Absent: the text quotes none, or it has no codes.',
+      },
     },
     required: ['id', 'at', 'kind', 'severity', 'node', 'service', 'by', 'text', 'link'],
     additionalProperties: false,
@@ -6071,7 +6090,7 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
       imported: {
         type: 'boolean',
         description:
-          "It was written outside the chain, usually by an earlier version. The chain doesn't prove its origin.",
+          "It was written outside the chain, usually before that began. The chain doesn't prove its origin.",
       },
       sequence: { type: 'integer', description: 'Its number in the chain.' },
       hash: { type: 'string' },

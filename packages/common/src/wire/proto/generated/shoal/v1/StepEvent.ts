@@ -1,5 +1,6 @@
 // Original file: shoal/v1/link.proto
 
+import type { FailurePart as _shoal_v1_FailurePart, FailurePart__Output as _shoal_v1_FailurePart__Output } from '../../shoal/v1/FailurePart.js';
 import type { Long } from '@grpc/proto-loader';
 
 export interface StepEvent {
@@ -19,6 +20,15 @@ export interface StepEvent {
    * Milliseconds since the epoch, the node's clock.
    */
   'atMs'?: (number | string | Long);
+  /**
+   * With `failed`: the text as codes, as in StepFailure.
+   */
+  'parts'?: (_shoal_v1_FailurePart)[];
+  /**
+   * `task-run`: it starts the run of a task, whose unit's step has the same id.
+   */
+  'code'?: (string);
+  '_code'?: "code";
 }
 
 export interface StepEvent__Output {
@@ -38,4 +48,13 @@ export interface StepEvent__Output {
    * Milliseconds since the epoch, the node's clock.
    */
   'atMs': (number);
+  /**
+   * With `failed`: the text as codes, as in StepFailure.
+   */
+  'parts': (_shoal_v1_FailurePart__Output)[];
+  /**
+   * `task-run`: it starts the run of a task, whose unit's step has the same id.
+   */
+  'code'?: (string);
+  '_code'?: "code";
 }
