@@ -3,9 +3,16 @@ import { test } from 'tap';
 import { briefRolloutText, createBriefProgress } from './brief-rollout.js';
 import { palette } from './text.js';
 
-const step = (node: string, name: string, kind: string, text: string, service = 'web'): ClusterEvent => ({
+const step = (
+  node: string,
+  name: string,
+  kind: string,
+  text: string,
+  service = 'web',
+  code?: string,
+): ClusterEvent => ({
   type: 'step',
-  event: { node, revision: 2, service, step: name, kind, text, at: 0 },
+  event: { node, revision: 2, service, step: name, kind, text, at: 0, ...(code && { code }) },
 });
 
 const working = (node: string): ClusterEvent => ({
@@ -78,7 +85,7 @@ test('a deploy prints phases, and neither diffs nor the replies of load balancer
     working('a'),
     diff('a', 'x'),
     step('a', 'unpack', 'started', 'missing'),
-    { ...step('a', 'task.migrate', 'started', 'running the task migrate'), code: 'task-run' },
+    step('a', 'task.migrate', 'started', 'running the task migrate', 'web', 'task-run'),
     step('a', 'drain', 'started', 'asked'),
     step('a', 'health', 'output', 'healthy'),
     step('a', 'drain', 'done', 'accepts requests again'),
