@@ -1,5 +1,10 @@
+import { blueprintHash } from '@shoal/common';
+import { needs } from '@shoal/common/testing/needs';
+import { oldBlueprints } from '@shoal/common/testing/old-blueprints';
 import { until } from '@shoal/common/testing/until';
 import t from 'tap';
+import { putJson } from '../base/store/json.js';
+import { keys } from '../base/store/keys.js';
 import { admin, blueprint, logger, specOf } from '../controller.test.support.js';
 import { renewLeases } from '../fleet/license/cluster-license.js';
 import { createAuditLog } from '../records/audit/audit.js';
@@ -246,3 +251,23 @@ t.test('five nodes keep a copy, from every site', async (t) => {
   const places = [...'abcdefgh'].map((name) => ({ name, site: name === 'g' ? 'south' : 'north' }));
   t.same([...chooseKeepers(places)].sort(), [...'abcgh']);
 });
+
+t.test(
+  'an adopted pin finds the earlier blueprint that only the checkpoint had',
+  { skip: needs('git', 'git-history') },
+  async (t) => {
+    const scene = await Scene.create(t);
+    for (const old of await oldBlueprints('nginx@1.6.0'))
+      await scene.parts.store.transact({ writes: [putJson(keys.blueprint(blueprintHash(old)), old)] });
+    await scene.restart();
+    await scene.connect('a', 'b');
+    const spec = specOf('two').replace('blueprint: web', 'blueprint: nginx@1.6.0');
+    await scene.apply(spec);
+    await scene.checkpointed();
+    await scene.restore();
+    await scene.connect('a', 'b');
+    await t.rejects(scene.parts.library.get('nginx@1.6.0'), /There is no blueprint/);
+    await scene.parts.recovery.decide('adopt', admin);
+    t.match(await scene.parts.specChanges.apply(change(spec), admin), { changed: false });
+  },
+);

@@ -17,6 +17,7 @@ import type { Target, Targets } from '../fleet/nodes/targets.js';
 import type { Rollouts } from '../fleet/rollout/rollouts.js';
 import type { Timeline } from '../observe/timeline/timeline.js';
 import { auditWrite } from '../records/audit/audit.js';
+import type { BlueprintLibrary } from '../records/blueprints/blueprint-library.js';
 import type { CertificateStore } from '../records/certificates/certificate-store.js';
 import type { Manifests } from '../records/manifests/manifests.js';
 import type { KeySetStore } from '../records/signing-keys/key-set-store.js';
@@ -51,6 +52,7 @@ export interface RecoveryDeps extends CheckpointsDeps {
   readonly keyStore: Pick<KeyStore, 'ring' | 'reload'>;
   readonly license: Pick<LicenseKeeper, 'readAgain'>;
   readonly rollouts: Pick<Rollouts, 'head' | 'reload'>;
+  readonly library: Pick<BlueprintLibrary, 'reload'>;
   readonly timeline: Pick<Timeline, 'add'>;
 }
 
@@ -240,6 +242,7 @@ export class Recovery {
       this.#deps.keySetStore.load(),
       keyStore.reload(),
       license.readAgain(),
+      this.#deps.library.reload(),
     ]);
     await nodes.reload();
     await rollouts.reload();

@@ -142,7 +142,7 @@ t.test('an upload is removed unless the newest revision uses it', async (t) => {
     message: 'The version to remove is missing: web@2.0.0',
   });
   await t.rejects(library.remove('web@1.0.0'), {
-    message: "web@1.0.0 can't be removed, because it comes with Shoal",
+    message: "web@1.0.0 can't be removed, because it is built in",
   });
   await t.rejects(library.remove('web@1.2.0'), { message: /^web@1.2.0 can't be removed, because it is in / });
   await library.remove('web@2.0.0');

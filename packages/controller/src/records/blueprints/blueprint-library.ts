@@ -96,7 +96,7 @@ export async function preloadBlueprints(builtin: string, directories: readonly s
  */
 export class BlueprintLibrary {
   readonly #deps: LibraryDeps;
-  /** They only change with the program, and reading them takes over 100 ms. */
+  /** They only change with the program or by a recovery, and reading them takes over 100 ms. */
   #builtin: ScannedBlueprints | undefined;
   /** The blueprints as they were last read, for callers that must not wait for the disk. */
   lastRead: BlueprintSet | undefined;
@@ -173,6 +173,12 @@ export class BlueprintLibrary {
     return { added: [...uploads.keys()], compare: [], writes, committed() {} };
   }
 
+  /** Call this after a recovery, which can add earlier versions to the store. */
+  async reload(): Promise<void> {
+    this.#builtin = undefined;
+    await this.#shelf();
+  }
+
   isBuiltin({ directory }: LoadedBlueprint): boolean {
     return directory.startsWith(`${this.#deps.builtin}/`);
   }
@@ -224,8 +230,7 @@ export class BlueprintLibrary {
           hint: `Run: shoal blueprint rm ${key}`,
         });
       if (shelved.upload === undefined) {
-        const where =
-          shelved.source === 'built-in' ? 'comes with Shoal' : `is in ${shelved.loaded.directory}`;
+        const where = shelved.source === 'built-in' ? 'is built in' : `is in ${shelved.loaded.directory}`;
         throw new ShoalError('blueprint-not-uploaded', `${key} can't be removed, because it ${where}`);
       }
       const used = await this.#deps.used();
