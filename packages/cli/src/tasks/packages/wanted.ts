@@ -45,7 +45,14 @@ export async function wantedPackages(
 
 async function findBlueprint(context: CommandContext, name: string): Promise<Blueprint> {
   if (name.includes('/')) return await loadBlueprint(name);
-  return (await context.withClient((client) => client.call('blueprint.get', { name }))).blueprint;
+  try {
+    return (await context.withClient((client) => client.call('blueprint.get', { name }))).blueprint;
+  } catch (cause) {
+    throw ShoalError.fromJson({
+      ...ShoalError.from(cause).toJSON(),
+      hint: `${name} doesn't come with this version of Shoal, so it must be in the cluster. Without a controller, name a built-in blueprint without a version, or your own by its folder.`,
+    });
+  }
 }
 
 async function clusterSpec(context: CommandContext): Promise<Spec> {
