@@ -150,10 +150,10 @@ function underEachName([name, schema]) {
   ];
 }
 
-/** The parameters of the newest version of each built-in blueprint, and what a service of it may set. */
+/** The parameters of each built-in blueprint, and what a service of it may set. */
 async function builtins() {
   const set = await common.loadBlueprints([join(root, '.blueprints')]);
-  const names = [...new Set(set.list().map(({ name }) => name))];
+  const names = set.list().map(({ name }) => name);
   const defs = {};
   const branches = [];
   for (const name of names) {

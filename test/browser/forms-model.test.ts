@@ -182,7 +182,7 @@ t.test('each rule of a virtual host and of a route passes the form unchanged', a
   }
 });
 
-t.test('no version of a blueprint makes a form advise the syntax of YAML', async (t) => {
+t.test('no blueprint makes a form advise the syntax of YAML', async (t) => {
   const texts = new Set<string>();
   JSON.stringify(
     blueprints.list().map(({ parameters }) => parameters),

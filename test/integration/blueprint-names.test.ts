@@ -11,7 +11,7 @@ import t from 'tap';
 
 const root = join(import.meta.dirname, '../../..');
 const builtIn = (await loadBlueprints([builtinBlueprintsDir()])).list();
-const names = [...new Set(builtIn.map(({ name }) => name)), 'adopted-'].join('|');
+const names = [...builtIn.map(({ name }) => name), 'adopted-'].join('|');
 
 /** The table, and code that writes specs: recipes, adoption and the demo. */
 const exempt =

@@ -1,13 +1,7 @@
 import { execFile } from 'node:child_process';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import {
-  type Blueprint,
-  builtinBlueprintsDir,
-  loadBlueprints,
-  type OperationName,
-  ShoalError,
-} from '@shoal/common';
+import { builtinBlueprintsDir, loadBlueprints, type OperationName, ShoalError } from '@shoal/common';
 import { needs } from '@shoal/common/testing/needs';
 import { ownNetwork } from '@shoal/common/testing/own-network';
 import { until } from '@shoal/common/testing/until';
@@ -24,10 +18,7 @@ import { startRole } from './start-role.js';
 
 t.setTimeout(900_000);
 const seed = Number(process.env['SHOAL_SEED'] ?? 1);
-const all = await loadBlueprints([builtinBlueprintsDir()]);
-const builtin = [...new Set(all.list().map(({ name }) => name))].flatMap((name): Blueprint[] =>
-  [all.get(name) ?? []].flat(),
-);
+const builtin = (await loadBlueprints([builtinBlueprintsDir()])).list();
 const cases = [...referenceCases(seed, builtin), ...ownBlueprintCases(seed, 150, builtin)];
 
 type Call = (operation: OperationName, input: object) => Promise<unknown>;
@@ -124,30 +115,15 @@ async function startRelease(t: Test, commit: string): Promise<Call> {
   };
 }
 
-/** What is refused on purpose, as the changelog says. */
-const intended = [
-  // Texts in parts that don't fit their parameter.
-  /its parts/,
-  // It would break a running service. The release's cluster here runs none.
-  /hostname: can't be changed while the service runs/,
-  // Nodes couldn't render the first, and KrakenD doesn't know the second.
-  /missing key "key" in services.tried.params.tls,/,
-  /backends\[0\].encoding: expected one of/,
-];
-
-for (const [version, commit] of Object.entries(releasedCommits)) {
-  t.test(`what ${version} planned still plans`, { skip: needs('git', 'git-history') }, async (t) => {
-    const call = await startRelease(t, commit);
-    await prepare(call);
-    const valid = cases.find((one) => one.title.startsWith('nginx ') && !refusals.has(one));
-    await t.resolves(call('spec.plan', { spec: valid?.specs[0] }), 'it can plan at all');
-    const lost: string[] = [];
-    for (const [one, refusal] of [...refusals].filter(
-      ([, text]) => !intended.some((one) => one.test(text)),
-    )) {
-      await addBlueprint(call, one);
-      if (!(await errorOf(call('spec.plan', { spec: one.specs[1] })))) lost.push(`${one.title}: ${refusal}`);
-    }
-    t.strictSame(lost, []);
-  });
-}
+t.test('what the previous release planned still plans', { skip: needs('git', 'git-history') }, async (t) => {
+  const call = await startRelease(t, releasedCommits['0.4.0']);
+  await prepare(call);
+  const valid = cases.find((one) => one.title.startsWith('nginx ') && !refusals.has(one));
+  await t.resolves(call('spec.plan', { spec: valid?.specs[0] }), 'it can plan at all');
+  const lost: string[] = [];
+  for (const [one, refusal] of refusals) {
+    await addBlueprint(call, one);
+    if (!(await errorOf(call('spec.plan', { spec: one.specs[1] })))) lost.push(`${one.title}: ${refusal}`);
+  }
+  t.strictSame(lost, []);
+});

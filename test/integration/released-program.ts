@@ -48,8 +48,7 @@ export async function releasedProgram(commit: string): Promise<string> {
     bundle: true,
     platform: 'node',
     target: 'node20.20',
-    // This checkout has no acme-client. The release only loads it to order a certificate.
-    external: ['lmdb', 'acme-client'],
+    external: ['lmdb'],
     plugins: [ownSources(share)],
     define: {
       'import.meta.url': '__url',

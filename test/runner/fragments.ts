@@ -4,7 +4,7 @@ import { root } from './repository.js';
 
 /** The shared fragments that each source of a blueprint includes. All are paths in the checkout. */
 const includes = readdirSync(join(root, 'blueprints'), { recursive: true, encoding: 'utf8' })
-  .filter((path) => /^(?!released).*\.(yaml|liquid)$/.test(path))
+  .filter((path) => /\.(yaml|liquid)$/.test(path))
   .map((path) => {
     const text = readFileSync(join(root, 'blueprints', path), 'utf8');
     const fragments = text.match(/(?<=#include )shared\/\S+/g) ?? [];

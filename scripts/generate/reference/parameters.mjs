@@ -5,7 +5,7 @@ import { contents, escaped } from './markdown.mjs';
 import { root } from './sources.mjs';
 
 const blueprints = await loadBlueprints([join(root, '.blueprints')]);
-const names = [...new Set(blueprints.list().map(({ name }) => name))].sort();
+const names = blueprints.list().map(({ name }) => name);
 const seen = new Map();
 
 export const title = 'Parameters of the built-in blueprints';
