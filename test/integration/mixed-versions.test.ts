@@ -199,7 +199,7 @@ t.test('an agent of the last release under this controller', { skip }, async (t)
   });
 
   await t.test('it learns that a node was removed', async (t) => {
-    await shoal('node', 'rm', 'node2', '--yes');
+    await shoal('node', 'rm', 'node2');
     const list = () => readFile(join(directory, 'node1/node-list.json'), 'utf8');
     await t.resolves(waitFor('a list without node2', async () => !(await list()).includes('node2')));
   });

@@ -75,7 +75,7 @@ t.test('nothing changes on a wrong machine, or where services would suffer', asy
     [member('a').replace('installed', ''), 'from a package'],
     [`${member('a')}supervisor process`, 'child processes'],
     [member('a'), 'applying a change', { node: { status: 'converging' } }],
-    [member('a'), 'too old', { stopServices: true }],
+    [member('a'), 'is outdated', { stopServices: true, node: { needsUpgrade: 'agent' } }],
     [member('a'), 'Interrupted', { signal: AbortSignal.abort() }],
   ];
   for (const [a, message, options] of cases) {
@@ -86,10 +86,7 @@ t.test('nothing changes on a wrong machine, or where services would suffer', asy
 });
 
 t.test("a clone doesn't take the original out of the cluster", async (t) => {
-  const { results, changes } = await remove(
-    { a: `${member('a')}stopsServices` },
-    { staysConnected: true, stopServices: true },
-  );
+  const { results, changes } = await remove({ a: member('a') }, { staysConnected: true, stopServices: true });
   t.match(results, [{ error: { message: 'may be a clone' } }]);
   t.strictSame(changes, ['drain a', 'stop a', 'undrain a', 'systemctl start shoal-agent a']);
 });

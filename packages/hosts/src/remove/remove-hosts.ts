@@ -107,9 +107,7 @@ class Removal implements PlannedRemoval {
 
   async check(): Promise<void> {
     const { cluster, stopServices } = this.#options;
-    this.#survey = parseSurvey(
-      await this.#run('Checking the host', surveyScript, { args: [stopServices ? 'yes' : ''] }),
-    );
+    this.#survey = parseSurvey(await this.#run('Checking the host', surveyScript));
     checkRemovable(this.#survey, {
       name: this.target.name,
       clusterId: cluster.id,
@@ -136,9 +134,9 @@ class Removal implements PlannedRemoval {
       throw notTheNode(name, 'may be a clone: the node stayed connected while this agent was stopped');
     }
     if (!stopServices) return;
-    if (this.#survey.has('stopsServices'))
+    if (this.#survey.has('installed'))
       await this.#run('Stopping the services', 'shoal agent stop-services', this.#live);
-    else this.#report("this agent can't stop services; stop any that still run with systemctl");
+    else this.#report('no agent is installed; stop any that still run with systemctl');
   }
 
   async purge(): Promise<void> {

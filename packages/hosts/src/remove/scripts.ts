@@ -11,7 +11,7 @@ has() {
 has_controller() { has shoal-controller || [ -d /var/lib/shoal/controller ]; }
 `;
 
-/** Prints `KEY VALUE` lines, and changes nothing. The identity's keys stay on the host. `$1`: services will be stopped. */
+/** Prints `KEY VALUE` lines, and changes nothing. The identity's keys stay on the host. */
 export const surveyScript: string = `${prelude}
 ${settingsScript}
 echo "dataDir $data"
@@ -27,7 +27,6 @@ grep -qsF '"pools":{"' "$data/converge/state.json" && echo balancer
 systemctl --quiet is-active shoal-agent && echo running
 has shoal-agent && echo installed
 has_controller && echo controller
-[ -n "$1" ] && shoal agent --help 2> /dev/null | grep -q stop-services && echo stopsServices
 exit 0`;
 
 /** Also ends an agent that is between two restarts. */

@@ -49,10 +49,10 @@ export function checkRemovable(host: Survey, request: Request): void {
       `The services on ${name} are child processes of the agent, and can't run without it`,
       'To stop them, add --stop-services.',
     );
-  if (stopServices && node !== undefined && !host.has('stopsServices'))
+  if (stopServices && node?.needsUpgrade === 'agent')
     throw refusal(
-      `The agent on ${name} is too old for --stop-services`,
-      'Upgrade it, or first take the node out of the services in the spec.',
+      `The agent on ${name} is outdated, and may not know --stop-services`,
+      'Upgrade it first: shoal upgrade',
     );
 }
 

@@ -34,7 +34,7 @@ export function unfitNodes(nodes: readonly NetworkNode[]): string[] {
   return [
     ...about(
       connected.filter(({ state }) => state === undefined),
-      (names) => `The agent is too old on ${names}. Run: shoal upgrade`,
+      (names) => `The agent is outdated on ${names}. Run: shoal upgrade`,
     ),
     ...about(
       connected.filter(({ state, isAble }) => state !== undefined && !isAble),

@@ -41,7 +41,7 @@ t.test('each phase waits until all nodes have confirmed it and reach each other'
 t.test('a node that is offline or unfit stops it first, and is named', async (t) => {
   const cases: [Partial<NetworkNode>, RegExp | undefined][] = [
     [{ isConnected: false }, undefined],
-    [{ state: undefined }, /too old on c/],
+    [{ state: undefined }, /outdated on c/],
     [{ isAble: false }, /on c needs systemd/],
     [{ address: '127.0.0.1' }, /address of its own.* of c$/],
     [{ address: '192.0.2.97' }, /address of its own.* of a, c$/],

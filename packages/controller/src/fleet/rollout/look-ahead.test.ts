@@ -52,7 +52,7 @@ async function cluster(t: Test, rollout = '{}') {
     const turn = new Promise((resolve) => controller.parts.driver.onWaiting(resolve));
     controller.parts.driver.wake();
     await turn;
-    for (const { identity } of all) await controller.parts.nodes.session(identity.node).ask.repair();
+    for (const { identity } of all) await controller.parts.nodes.session(identity.node).ask.members();
   };
   return { controller, a, b, c, d, change, asked, gate, pass, settle };
 }

@@ -96,7 +96,7 @@ export class NodeListSender {
     const site = nodes.place(name)?.site;
     if (site === undefined) return undefined;
     const reported = hostOf(nodes.reportedAddress(name));
-    // An old agent that connected while it was outside the gossip reports gossip.advertise, which can be a name.
+    // A hello has gossip.advertise, which can be a name that isn't resolved yet.
     const isName = reported !== '' && isIP(reported) === 0;
     return {
       site,

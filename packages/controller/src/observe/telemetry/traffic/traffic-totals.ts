@@ -3,7 +3,7 @@ import { bucketCount, bucketOf, middle } from '@shoal/common/latency-buckets';
 import { BoundedCounters, type CounterGroup, otherLabel } from './bounded-counters.js';
 import { longestName, type SentCounts, statusCounts } from './sample-slots.js';
 
-/** The counters of requests. `unknown`: older agents count only 5xx separately. */
+/** The counters of requests. `unknown`: a sample has no status classes. */
 export const statusClasses: readonly string[] = ['1xx', '2xx', '3xx', '4xx', '5xx', 'unknown'];
 
 /** The counters of latencies: one for each of these upper bounds in seconds, and then their sum. */
