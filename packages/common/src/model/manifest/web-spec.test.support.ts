@@ -49,14 +49,20 @@ export const nodes: readonly NodePlace[] = [
   { name: 'n2', site: 'south' },
 ];
 
-/** The problems of a spec, or `fine`. */
-export function complaint(text: string): string {
+/** Why a spec is refused; undefined if it isn't. */
+export function errorOf(text: string): ShoalError | undefined {
   try {
     checkSpec(parseSpec(text, 'cluster.yaml'), blueprints, { nodes }, parseYaml(text, 'cluster.yaml'));
-    return 'fine';
+    return undefined;
   } catch (thrown) {
-    return formatProblems(ShoalError.from(thrown));
+    return ShoalError.from(thrown);
   }
+}
+
+/** The same as text; `fine`: there is none. */
+export function complaint(text: string): string {
+  const error = errorOf(text);
+  return error === undefined ? 'fine' : formatProblems(error);
 }
 
 /** A spec with the service `web`. `rest`: further lines. */

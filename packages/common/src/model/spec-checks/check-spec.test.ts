@@ -1,5 +1,5 @@
 import t from 'tap';
-import { complaint, spec } from '../manifest/web-spec.test.support.js';
+import { complaint, errorOf, spec } from '../manifest/web-spec.test.support.js';
 
 t.test('faulty specs are told with file, line and column', async (t) => {
   const table: readonly (readonly [string, string])[] = [
@@ -141,4 +141,13 @@ t.test('a node runs at most 200 services', async (t) => {
     `cluster: demo\nservices:\n${Array.from({ length: count }, (_, i) => `  s${i}: { blueprint: web, nodes: [n2], params: { root: / } }\n`).join('')}`;
   t.equal(complaint(many(200)), 'fine');
   t.match(complaint(many(201)), 'cluster.yaml:203:3: node "n2" would run 201 services, but the limit is 200');
+});
+
+t.test('a missing or invalid key has a code, in the spec and in parameters', async (t) => {
+  const paths = (value: string) => spec(`blueprint: web\nnodes: all\nparams: {root: /, paths: ${value}}`);
+  t.has(errorOf('services: {}')?.problems, [{ code: 'key-missing', key: 'cluster' }]);
+  t.has(errorOf(paths('{/a: {}}'))?.problems, [{ code: 'key-missing', key: 'to' }]);
+  t.has(errorOf(paths('{a: {to: x}}'))?.problems, [
+    { code: 'key-invalid', path: '/services/web/params/paths/a' },
+  ]);
 });

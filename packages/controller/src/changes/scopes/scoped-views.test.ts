@@ -67,7 +67,10 @@ t.test('a system update shows the output of hosts in the scope only', async (t) 
     { node: 'b1', message: 'mine', output: 'mine' },
     { node: 'p1', message: 'theirs', output: 'theirs' },
   ];
-  const run = scopedRun({ cause: 'p1: theirs', nodes } as unknown as MaintenanceRunView, berlin);
+  const run = scopedRun(
+    { cause: 'p1: theirs', failedNode: 'p1', nodes } as unknown as MaintenanceRunView,
+    berlin,
+  );
   t.notMatch(JSON.stringify(run), 'theirs');
   t.same(run.nodes[0], nodes[0]);
 });
@@ -86,6 +89,13 @@ t.test("neither codes nor a failed rollback reveal another service's errors", as
   const both = seen('web', coded('rollback-failed', { service: 'db', step: 'conf', detail: 'theirs' }, own));
   t.notMatch(JSON.stringify(both), 'theirs');
   t.match(both.failure?.message, 'mine. Rollback failed: db/conf: The details are outside your scope');
+});
+
+t.test("the watch of another service hides its failure's codes too", async (t) => {
+  const failure = coded('became-unhealthy', { detail: 'theirs' });
+  const watch = { service: 'db', text: failure.message, failure };
+  const rollout = { nodes: [{ node: 'b1', batch: 1, failure: null }], notice: null, watch };
+  t.notMatch(JSON.stringify(scopedRollout(rollout as unknown as RolloutView, web, true)), 'theirs');
 });
 
 t.test("a run's cause is hidden by its node, whatever its words are", async (t) => {

@@ -195,7 +195,10 @@ t.test('the last report is known after a restart', async (t) => {
 t.test("a removal deletes the node's data, and its certificates stay revoked across restarts", async (t) => {
   const w = world(t);
   await w.store.transact({
-    writes: [putJson(keys.node('a'), record), putJson(keys.target('a'), { node: 'a', revision: 0, good: 0 })],
+    writes: [
+      putJson(keys.node('a'), record),
+      putJson(keys.target('a'), { node: 'a', revision: 0, good: 0, attempt: 0 }),
+    ],
   });
   const nodes = await w.nodes();
   const session = w.link(nodes);
