@@ -41,10 +41,14 @@ t.test('the help loads neither gRPC, nor YAML, nor the agent or the controller',
   );
   const libraries = files.flatMap((file) => /.*node_modules\/((?:@[^/]+\/)?[^/]+)/.exec(file)?.[1] ?? []);
   t.strictSame([...new Set(libraries)].sort(), [
+    '@exodus/bytes',
     'commander',
     'fastest-levenshtein',
     'get-east-asian-width',
+    'p-limit',
     'proxy-from-env',
+    'strip-json-comments',
+    'yocto-queue',
   ]);
   t.strictSame(
     files.filter((file) => /\/packages\/(agent|controller)\//.test(file)),

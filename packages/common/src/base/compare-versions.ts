@@ -1,12 +1,12 @@
-import coerce from 'semver/functions/coerce.js';
-import compare from 'semver/functions/compare.js';
+import { loadSemver } from './lazy.js';
 
-const read = (text: string) => coerce(text, { includePrerelease: true, loose: true }) ?? '0.0.0-0';
+const read = (text: string) =>
+  loadSemver().coerce(text, { includePrerelease: true, loose: true }) ?? '0.0.0-0';
 
 /**
  * Compares semantic versions: negative if `a` comes before `b`. Build metadata is ignored. A text without a version,
  * such as that of an agent that has never reported, comes first.
  */
 export function compareVersions(a: string, b: string): number {
-  return compare(read(a), read(b));
+  return loadSemver().compare(read(a), read(b));
 }

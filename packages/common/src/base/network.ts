@@ -1,5 +1,5 @@
 import { isIP } from 'node:net';
-import ipaddr from 'ipaddr.js';
+import { loadIpaddr } from './lazy.js';
 
 /** A range of IP addresses. */
 export interface Network {
@@ -21,6 +21,7 @@ export function readNetwork(text: string): Network | undefined {
   if (family !== 4 && family !== 6) return undefined;
   const prefix = length === undefined ? widths[family] : Number(length);
   if (prefix > widths[family]) return undefined;
+  const ipaddr = loadIpaddr();
   const start = (family === 4 ? ipaddr.IPv4 : ipaddr.IPv6).networkAddressFromCIDR(`${address}/${prefix}`);
   if (start instanceof ipaddr.IPv6 && start.isIPv4MappedAddress())
     return readNetwork(`${start.toIPv4Address()}/${prefix - 96}`);

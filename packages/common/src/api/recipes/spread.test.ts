@@ -1,6 +1,6 @@
 import t from 'tap';
-import { loadYaml } from '../../base/config/lazy.js';
 import { setInYaml } from '../../base/config/set-in-yaml.js';
+import { loadYaml } from '../../base/lazy.js';
 import type { Spec } from '../../model/spec/spec.js';
 import { application } from './application.js';
 import { identityCluster } from './identity-cluster.js';

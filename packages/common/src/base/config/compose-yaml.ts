@@ -1,6 +1,6 @@
 import type { Alias, CST, Document, LineCounter, Node, Parser, ScalarTag } from 'yaml';
+import { loadYaml } from '../lazy.js';
 import type { Coroutine } from '../time/coroutine.js';
-import { loadYaml } from './lazy.js';
 
 /** Maximum nesting depth. Code that walks much deeper documents would exhaust the stack. */
 export const maxYamlDepth = 100;

@@ -1,5 +1,5 @@
 import type { Problem } from '../errors/shoal-error.js';
-import { loadYaml } from './lazy.js';
+import { loadYaml } from '../lazy.js';
 import { didYouMean } from './nearest.js';
 import type { JsonSchema } from './validator.js';
 

@@ -1,8 +1,8 @@
 import type { Document } from 'yaml';
+import { loadYaml } from '../lazy.js';
 import { withPlainLineEnds } from '../text/decode-text.js';
 import { type Coroutine, runBlocking, runYielding } from '../time/coroutine.js';
 import { composeYaml } from './compose-yaml.js';
-import { loadYaml } from './lazy.js';
 
 /** The comment above a key may be about other things too, so it stays. */
 function remove(document: Document, name: string): void {

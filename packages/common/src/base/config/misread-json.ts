@@ -4,8 +4,8 @@
  */
 
 import type { Document, Scalar, YAMLMap, YAMLSeq } from 'yaml';
+import { loadYaml } from '../lazy.js';
 import { oddCharacters } from '../text/odd-characters.js';
-import { loadYaml } from './lazy.js';
 import type { Diagnostic } from './yaml-places.js';
 
 /** Why a comment is refused. */

@@ -1,8 +1,8 @@
 import { isDeepStrictEqual } from 'node:util';
 import { ShoalError } from '../errors/shoal-error.js';
+import { loadYaml } from '../lazy.js';
 import { type Coroutine, runBlocking, runYielding } from '../time/coroutine.js';
 import { composeYaml } from './compose-yaml.js';
-import { loadYaml } from './lazy.js';
 import { type ValueEdit, withEdits } from './value-edits.js';
 import { parseSteps } from './yaml-document.js';
 import { YamlSplices } from './yaml-splices.js';

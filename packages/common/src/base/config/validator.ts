@@ -1,5 +1,5 @@
 import type { ErrorObject, ValidateFunction } from 'ajv/dist/2020.js';
-import { loadAjv } from './lazy.js';
+import { loadAjv } from '../lazy.js';
 
 /**
  * A JSON Schema (draft 2020-12). The additional keyword `expected` describes a valid value in error messages

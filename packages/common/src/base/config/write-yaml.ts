@@ -1,5 +1,5 @@
+import { loadYaml } from '../lazy.js';
 import { isMapping } from './is-mapping.js';
-import { loadYaml } from './lazy.js';
 
 const plainText = /^[\w/]([\w./@+-]|[: ](?=[\w/]))*$/;
 /** Lines that a literal block keeps without further indicators. */

@@ -1,10 +1,10 @@
 import type { LineCounter, ScalarTag } from 'yaml';
 import { problemsError } from '../errors/problems.js';
 import { type Problem, ShoalError, type SourcePosition } from '../errors/shoal-error.js';
+import { loadYaml } from '../lazy.js';
 import { withPlainLineEnds } from '../text/decode-text.js';
 import { type Coroutine, runBlocking, runYielding } from '../time/coroutine.js';
 import { composeYaml, maxYamlDepth } from './compose-yaml.js';
-import { loadYaml } from './lazy.js';
 import { misreadJson } from './misread-json.js';
 import { badReference, type Diagnostic, oddTexts, offsetOf } from './yaml-places.js';
 import { syntaxDiagnostics } from './yaml-syntax.js';

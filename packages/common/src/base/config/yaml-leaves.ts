@@ -1,9 +1,9 @@
 import { problemsError } from '../errors/problems.js';
 import type { SourcePosition } from '../errors/shoal-error.js';
+import { loadYaml } from '../lazy.js';
 import { withPlainLineEnds } from '../text/decode-text.js';
 import { runYielding } from '../time/coroutine.js';
 import { composeYaml } from './compose-yaml.js';
-import { loadYaml } from './lazy.js';
 import type { DocumentPath } from './yaml-document.js';
 
 /** A single value in a YAML text. */

@@ -1,6 +1,6 @@
 import type { Alias, Document, Node, Pair, YAMLMap } from 'yaml';
+import { loadYaml } from '../lazy.js';
 import { hasOddEdge, isInTypographicQuotes, oddCharacters } from '../text/odd-characters.js';
-import { loadYaml } from './lazy.js';
 import type { DocumentPath } from './yaml-document.js';
 
 /** A message about a position in a text. */

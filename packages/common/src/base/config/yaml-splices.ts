@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { Node, Pair, Scalar, YAMLMap, YAMLSeq } from 'yaml';
+import { loadYaml } from '../lazy.js';
 import { isMapping } from './is-mapping.js';
-import { loadYaml } from './lazy.js';
 import { blockYaml, inlineYaml } from './write-yaml.js';
 
 type Collection = YAMLMap<Scalar, Node | null> | YAMLSeq<Node>;

@@ -1,5 +1,6 @@
-import { Header } from 'tar/header';
-import { Pax } from 'tar/pax';
+import type { Header } from 'tar/header';
+import type { Pax } from 'tar/pax';
+import { loadTar } from '../lazy.js';
 
 /*
  * The library decodes the headers. Its own reader must stream through all content, but this one jumps from header to
@@ -31,8 +32,9 @@ export function tarPadded(size: number): number {
 
 /** Undefined if the block isn't a header. `stated`: what earlier entries say about this one. */
 export function tarHeader(block: Buffer, stated?: Pax): Header | undefined {
+  const tar = loadTar();
   try {
-    const header = new Header(block, 0, stated);
+    const header = new tar.Header(block, 0, stated);
     return header.cksumValid && Number.isSafeInteger(header.size) ? header : undefined;
   } catch {
     return undefined;
@@ -72,7 +74,8 @@ export function* tarEntries(
 }
 
 function withExtension(stated: Pax | undefined, type: Header['type'], text: string): Pax | undefined {
-  if (type === 'NextFileHasLongPath') return new Pax({ ...stated, path: text });
-  if (type === 'NextFileHasLongLinkpath') return new Pax({ ...stated, linkpath: text });
-  return type === 'ExtendedHeader' ? Pax.parse(text, stated) : stated;
+  const tar = loadTar();
+  if (type === 'NextFileHasLongPath') return new tar.Pax({ ...stated, path: text });
+  if (type === 'NextFileHasLongLinkpath') return new tar.Pax({ ...stated, linkpath: text });
+  return type === 'ExtendedHeader' ? tar.Pax.parse(text, stated) : stated;
 }

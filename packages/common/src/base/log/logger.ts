@@ -1,6 +1,6 @@
 import type { Bindings, ChildLoggerOptions, DestinationStream, Logger } from 'pino';
 import { isSecretName } from '../config/describe-mistake.js';
-import { loadPino } from '../config/lazy.js';
+import { loadPino } from '../lazy.js';
 import { limitDiskErrors, outputFile } from './full-disk.js';
 
 export type { Logger } from 'pino';

@@ -1,6 +1,6 @@
 import { isIP, isIPv4, isIPv6 } from 'node:net';
-import ipaddr from 'ipaddr.js';
 import { ShoalError } from '../../base/errors/shoal-error.js';
+import { loadIpaddr } from '../../base/lazy.js';
 import type { PortDefinition } from '../blueprint/blueprint.js';
 
 /** A port that a service listens on, with rendered templates. */
@@ -27,7 +27,7 @@ export function plainAddress(text: string): string {
   if (bare === '' || bare === '*') return everyIPv4;
   if (bare === 'localhost') return '127.0.0.1';
   if (!isIPv6(bare) || bare.includes('%')) return bare.toLowerCase();
-  return ipaddr.process(bare).toString();
+  return loadIpaddr().process(bare).toString();
 }
 
 /** Whether two programs that listen on these normalized addresses conflict. */

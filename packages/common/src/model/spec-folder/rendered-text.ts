@@ -1,7 +1,7 @@
 import type { YAMLMap, YAMLSeq } from 'yaml';
 import { composeYaml } from '../../base/config/compose-yaml.js';
-import { loadYaml } from '../../base/config/lazy.js';
 import type { DocumentPath } from '../../base/config/yaml-document.js';
+import { loadYaml } from '../../base/lazy.js';
 import { runBlocking } from '../../base/time/coroutine.js';
 
 /** A key or a value in a text. */

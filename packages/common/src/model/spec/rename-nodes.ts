@@ -1,8 +1,8 @@
 import { randomUUID } from 'node:crypto';
 import type { Scalar } from 'yaml';
 import { composeYaml } from '../../base/config/compose-yaml.js';
-import { loadYaml } from '../../base/config/lazy.js';
 import { ShoalError } from '../../base/errors/shoal-error.js';
+import { loadYaml } from '../../base/lazy.js';
 import { withPlainLineEnds } from '../../base/text/decode-text.js';
 import { type Coroutine, runYielding } from '../../base/time/coroutine.js';
 import type { Spec } from './spec.js';

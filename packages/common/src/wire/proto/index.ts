@@ -1,4 +1,4 @@
-import { loadGrpc, loadProtoLoader } from '../../base/config/lazy.js';
+import { loadGrpc, loadProtoLoader } from '../../base/lazy.js';
 import { descriptorJson } from './generated/descriptor.js';
 import type { ProtoGrpcType as EnrollmentTypes } from './generated/enrollment.js';
 import type { ProtoGrpcType as LinkTypes } from './generated/link.js';

@@ -1,8 +1,8 @@
 import type { ServiceError } from '@grpc/grpc-js';
 import { Status as status } from '@grpc/grpc-js/build/src/constants.js';
-import { loadGrpc } from '../../base/config/lazy.js';
 import { type Problem, ShoalError, type ShoalErrorJson } from '../../base/errors/shoal-error.js';
 import { codeOfGrpcStatus, errorStatus } from '../../base/errors/status.js';
+import { loadGrpc } from '../../base/lazy.js';
 
 /** Metadata key for a ShoalError as JSON. */
 export const errorMetadataKey: string = 'shoal-error-bin';

@@ -1,7 +1,7 @@
 import { createRequire } from 'node:module';
 
 /*
- * Each of these libraries takes several megabytes and tens of milliseconds, and many processes never need it.
+ * Each of these libraries takes memory, and up to tens of milliseconds to load, and many processes never need it.
  * All are CommonJS, so synchronous code can load them on first use. Both branches are needed: in a CommonJS
  * bundle, the bundler resolves the literal `require`; an ES module has none.
  */
@@ -42,4 +42,28 @@ export function loadProtoLoader(): typeof import('@grpc/proto-loader') {
 /** The logging library, loaded at first use. */
 export function loadPino(): typeof import('pino') {
   return typeof require === 'function' ? require('pino') : createRequire(import.meta.url)('pino');
+}
+
+let ipaddr: typeof import('ipaddr.js') | undefined;
+
+/** The parser of IP addresses, loaded at first use. */
+export function loadIpaddr(): typeof import('ipaddr.js') {
+  ipaddr ??=
+    typeof require === 'function' ? require('ipaddr.js') : createRequire(import.meta.url)('ipaddr.js');
+  return ipaddr as typeof import('ipaddr.js');
+}
+
+let semver: typeof import('semver') | undefined;
+
+/** The semver library, loaded at first use. */
+export function loadSemver(): typeof import('semver') {
+  semver ??= typeof require === 'function' ? require('semver') : createRequire(import.meta.url)('semver');
+  return semver as typeof import('semver');
+}
+
+/** The tar library's headers, loaded at first use. */
+export function loadTar(): typeof import('tar/header') & typeof import('tar/pax') {
+  if (typeof require === 'function') return { ...require('tar/header'), ...require('tar/pax') };
+  const load = createRequire(import.meta.url);
+  return { ...load('tar/header'), ...load('tar/pax') };
 }
