@@ -122,6 +122,8 @@ t.test('what the previous release planned still plans', { skip: needs('git', 'gi
   await t.resolves(call('spec.plan', { spec: valid?.specs[0] }), 'it can plan at all');
   const lost: string[] = [];
   for (const [one, refusal] of refusals) {
+    // The release refuses these too, but its cluster here runs no service.
+    if (refusal.includes("can't be changed while the service runs")) continue;
     await addBlueprint(call, one);
     if (!(await errorOf(call('spec.plan', { spec: one.specs[1] })))) lost.push(`${one.title}: ${refusal}`);
   }
