@@ -22,9 +22,7 @@ function validatorOf({ name }: AnyOperation): Validator<unknown> {
 export function validateInput(row: AnyOperation, input: unknown): void {
   const found = validationProblems(documentOfValue(input, 'input'), validatorOf(row));
   if (found.length === 0) return;
-  const problems = found
-    .slice(0, mostProblems)
-    .map(({ message, path }): Problem => ({ message, ...(path === undefined ? {} : { path }) }));
+  const problems = found.slice(0, mostProblems).map(({ position: _, ...problem }): Problem => problem);
   const words = problems.map(({ message }) => message).join('; ');
   throw new ShoalError('input-invalid', `Invalid input for ${row.name}: ${words}`, { problems });
 }
