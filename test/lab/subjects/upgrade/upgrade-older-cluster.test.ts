@@ -64,7 +64,7 @@ t.teardown(() => load.stop());
 await type(`dpkg-deb --extract /opt/new/shoal_${version}_*.deb new`);
 
 await t.test('an older controller is told which release to go through', { bail: true }, async (t) => {
-  const installed = async () => (await controller.exec("dpkg -l 'shoal*' | grep ' shoal'")).stdout;
+  const installed = async () => (await controller.exec("dpkg -l 'shoal*' | grep '^.[^n]  *shoal'")).stdout;
   const before = await installed();
   for (const command of ['new/usr/bin/shoal upgrade --yes', 'shoal upgrade --yes', 'apt-get -qy install']) {
     const { code, text } = await type(`${command} /opt/new/shoal_*.deb /opt/new/shoal-[ac]*.deb`);
