@@ -1,2 +1,2 @@
 skip:
-  See what is behind: needs a cluster of 0.3.0, as in the lab's upgrade-last-release
+  See what is behind: needs an upgraded cluster, as in the lab's upgrade-last-release
