@@ -11,11 +11,12 @@ function absent(thrown: unknown): undefined {
 export async function checkCluster(client: ControllerClient): Promise<UpgradeStep[]> {
   const skipped = skippedRelease((await client.call('upgrade.get', {})).controller);
   if (skipped) return [skipped];
-  const [{ blueprints }, newest, { defaults }, { nodes }] = await Promise.all([
+  const [{ blueprints }, newest, { defaults }, { nodes }, { tokens }] = await Promise.all([
     client.call('blueprint.list', {}),
     client.call('revision.get', {}).catch(absent),
     client.call('setting.list-defaults', {}),
     client.call('network.get', {}),
+    client.call('token.list', {}),
   ]);
   const spec = newest ? await parseSpecAsync(newest.spec, `revision ${newest.number}`) : { services: {} };
   const definitions = new Map(Object.entries(spec.services));
@@ -32,5 +33,6 @@ export async function checkCluster(client: ControllerClient): Promise<UpgradeSte
     builtin,
     missingDefaults: defaults.filter(({ state }) => state === 'off'),
     hasPrivateAddresses: nodes.some(({ privateAddress }) => privateAddress !== ''),
+    hasJoinToken: tokens.some((token) => token.state === 'active' && token.for === undefined),
   });
 }

@@ -16,7 +16,14 @@ function stepsOf(services: Record<string, Params>, more: Partial<ClusterFacts> =
   const spec = {
     services: Object.fromEntries(builtin.map(({ service, definition }) => [service, definition])),
   };
-  const facts = { spec, builtin, missingDefaults: [], hasPrivateAddresses: false, ...more };
+  const facts = {
+    spec,
+    builtin,
+    missingDefaults: [],
+    hasPrivateAddresses: false,
+    hasJoinToken: false,
+    ...more,
+  };
   return clusterSteps(facts).map(({ name, services, stops }) => `${name}${stops ? '!' : ''}: ${services}`);
 }
 
@@ -42,6 +49,11 @@ t.test('each way to serve HTTPS gets the step for uploads, also if one route has
   const routes = [{ path: '/upload', maxBodySize: '9m' }];
   for (const params of [{ tlsCertificate: { certificate: 'a' } }, { sites: [{ tls: 'a', routes }] }])
     t.same(stepsOf({ 'haproxy@1.6.0': params }), ['body-size: haproxy']);
+  t.end();
+});
+
+t.test('a cluster that hosts can still join is told to update their packages', (t) => {
+  t.same(stepsOf({}, { hasJoinToken: true }), ['new-hosts: ']);
   t.end();
 });
 

@@ -20,6 +20,8 @@ export interface ClusterFacts {
   readonly missingDefaults: readonly Pick<SaferDefault, 'name' | 'effect'>[];
   /** A node has a private address besides the one that it announces, so it may be behind NAT. */
   readonly hasPrivateAddresses: boolean;
+  /** A token is active with which nodes can join. */
+  readonly hasJoinToken: boolean;
 }
 
 /** The only step for a controller of this version, if it is too old for an upgrade. */
@@ -69,11 +71,19 @@ function defaultText({ name, effect }: ClusterFacts['missingDefaults'][number], 
     : undefined;
 }
 
+const newHosts: UpgradeStep = {
+  name: 'new-hosts',
+  services: [],
+  text: "A join token is active. A host can only join with the controller's release, so update the images and scripts that install shoal-agent",
+  stops: false,
+};
+
 /** The steps of an upgrade from the previous release that concern a cluster. Those that stop it come first. */
 export function clusterSteps(facts: ClusterFacts): UpgradeStep[] {
   const defaults = facts.missingDefaults.flatMap((missing) => {
     const text = defaultText(missing, facts);
     return text === undefined ? [] : { name: missing.name, services: [], text, stops: false };
   });
-  return [...defaults, ...updateSteps(facts.builtin)].toSorted((a, b) => Number(b.stops) - Number(a.stops));
+  const steps = [...defaults, ...(facts.hasJoinToken ? [newHosts] : []), ...updateSteps(facts.builtin)];
+  return steps.toSorted((a, b) => Number(b.stops) - Number(a.stops));
 }
