@@ -175,7 +175,8 @@ await t.test(
     commit = await forge.commit('Begin');
     await forge.run('git push -q origin main');
     await forge.connect(cluster, 'main', []);
-    t.equal((await settled(controller, commit)).running?.revision, 1);
+    const source = await settled(controller, commit).finally(() => type('shoal rollout show'));
+    t.equal(source.running?.revision, 1);
     await untilOk(4);
     await away.powerCut();
     const isDead = async (node: Host) => (await cluster.members(node))['node4'] === 'dead';

@@ -1,6 +1,6 @@
 import { rmSync } from 'node:fs';
 import { previousRelease, type StatusView, type VersionsView, version } from '@shoal/common';
-import t from 'tap';
+import t, { type Test } from 'tap';
 import { describeLoad, startLabLoad } from '../../cluster/load.js';
 import { lastRelease, releaseBeforeLast, releasedPackages } from '../../cluster/released-packages.js';
 import { buildsMount, makeBuilds } from '../../cluster/upgrade-builds.js';
@@ -76,23 +76,40 @@ await t.test('an older controller is told which release to go through', { bail: 
   t.same(await versions(), [previousRelease, previousRelease, first]);
 });
 
-await t.test('after a failed upgrade, one command returns the controller', { bail: true }, async (t) => {
-  await type('shoal settings enable apply.keepBlueprints');
+async function failUpgrade(t: Test): Promise<void> {
   const failed = await type(`shoal upgrade --yes --timeout 40s ${buildsMount}/broken/*.deb`);
   t.not(failed.code, 0);
   t.match(failed.text, '"shoal upgrade undo"');
   t.same([await controllerVersion(), await versions()], [version, [previousRelease, previousRelease, first]]);
-  t.match((await type('shoal status')).text, /node1.*shoal upgrade/s);
-  await cluster.shoal(['secret', 'set', 'later'], { input: 'lost' });
-  const asked = await type('shoal upgrade undo');
-  t.match(asked.text, /These changes are lost:.*secret\.set.*add --yes/s);
-  t.equal(await controllerVersion(), version);
+}
+
+async function undoUpgrade(t: Test): Promise<void> {
   t.equal((await type('shoal upgrade undo --yes')).code, 0);
   t.equal(await controllerVersion(), previousRelease);
   await untilOk(2);
-  await type('shoal status');
+  t.notMatch((await type('shoal status')).text, 'ahead');
   t.equal((await type('shoal audit verify')).code, 0);
+}
+
+await t.test('after a failed upgrade, one command returns the controller', { bail: true }, async (t) => {
+  await type('shoal settings enable apply.keepBlueprints');
+  await failUpgrade(t);
+  t.match((await type('shoal status')).text, /node1.*shoal upgrade/s);
+  await cluster.shoal(['token', 'create']);
+  t.match((await type('shoal upgrade undo')).text, /These changes can be lost:.*token\.create.*add --yes/s);
+  t.equal(await controllerVersion(), version);
+  await undoUpgrade(t);
   await cluster.apply(spec('second'), 'after the return');
+  t.match(await answer(balancer.address), 'second');
+});
+
+await t.test('older agents get no change, also not after the return', { bail: true }, async (t) => {
+  await failUpgrade(t);
+  await controller.write('/root/cluster.yaml', spec('never'));
+  const applied = await type('shoal apply cluster.yaml --yes --detach');
+  t.match(applied.text, /node2 until the agent is upgraded. Run: shoal upgrade/);
+  await type('shoal rollout show');
+  await undoUpgrade(t);
   t.match(await answer(balancer.address), 'second');
 });
 
