@@ -111,13 +111,17 @@ export async function askOn<T>(controller: Host, ...args: string[]): Promise<T> 
 export const revisionsOn = (controller: Host): Promise<RevisionView[]> => askOn(controller, 'revision', 'ls');
 
 /** Waits until the commit runs, or waits for something other than a rollout. */
-export function settled(controller: Host, commit: string): Promise<GitSourceView> {
+export function settled(
+  controller: Host,
+  commit: string,
+  timeoutMs: number = 240_000,
+): Promise<GitSourceView> {
   return waitFor(
     async () => {
       const { source } = await askOn<{ source: GitSourceView }>(controller, 'git', 'status');
       const isHeld = source.waiting?.commit.id === commit && source.waiting.reason !== 'busy';
       return isHeld || source.running?.commit.id === commit ? source : undefined;
     },
-    { what: `commit ${commit} to run or to be refused`, timeoutMs: 240_000, intervalMs: 1000 },
+    { what: `commit ${commit} to run or to be refused`, timeoutMs, intervalMs: 1000 },
   );
 }

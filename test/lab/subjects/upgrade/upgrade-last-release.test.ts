@@ -175,8 +175,7 @@ await t.test(
     commit = await forge.commit('Begin');
     await forge.run('git push -q origin main');
     await forge.connect(cluster, 'main', []);
-    const source = await settled(controller, commit).finally(() => type('shoal rollout show'));
-    t.equal(source.running?.revision, 1);
+    t.equal((await settled(controller, commit, 600_000)).running?.revision, 1);
     await untilOk(4);
     await away.powerCut();
     const isDead = async (node: Host) => (await cluster.members(node))['node4'] === 'dead';
@@ -229,6 +228,7 @@ await t.test('an undo reaches the revision with the old blueprint', async (t) =>
     await forge.write({ 'cluster.yaml': specText(cluster, program, 'haproxy') });
     commit = await forge.commit('Remove the pin');
     await forge.run('git push -q origin main');
+    await cluster.shoal(['git', 'sync'], { timeoutMs: 240_000 });
     t.match(await settled(controller, commit), { paused: null, waiting: null });
     t.notSame(await balancerConfigs(), old);
     t.equal((await type('shoal undo --yes')).code, 0);

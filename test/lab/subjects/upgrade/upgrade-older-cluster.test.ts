@@ -106,9 +106,13 @@ await t.test('after a failed upgrade, one command returns the controller', { bai
 await t.test('older agents get no change, also not after the return', { bail: true }, async (t) => {
   await failUpgrade(t);
   await controller.write('/root/cluster.yaml', spec('never'));
-  const applied = await type('shoal apply cluster.yaml --yes --detach');
-  t.match(applied.text, /node2 until the agent is upgraded. Run: shoal upgrade/);
-  await type('shoal rollout show');
+  t.match(
+    (await type('shoal plan cluster.yaml')).text,
+    'node2 until the agent is upgraded. Run: shoal upgrade',
+  );
+  const applied = await type('timeout 10 shoal apply cluster.yaml --yes');
+  t.not(applied.code, 0);
+  t.match(applied.text, /node2.*shoal upgrade/);
   await undoUpgrade(t);
   t.match(await answer(balancer.address), 'second');
 });
