@@ -36,7 +36,9 @@ t.test('a failure points to a changed line of its service', async (t) => {
 });
 
 t.test("a failure's reason leaves out the program's output", async (t) => {
-  t.equal(failureReason(failure), 'the new configuration of web is invalid');
+  const args = { path: '/etc/nginx/nginx.conf', detail: `nginx exited with 1: ${output}` };
+  const parts = [{ code: 'config-invalid', args }];
+  t.equal(failureReason({ ...failure, parts }), 'the new configuration of web is invalid');
   t.equal(failureReason({ ...failure, message: `sh exited with 1: ${output}` }), 'sh exited with 1');
   t.equal(failureReason({ ...failure, output: '' }), failure.message, 'unless it is nowhere else');
 });

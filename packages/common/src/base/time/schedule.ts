@@ -29,16 +29,23 @@ const fields = [
 const shorthands = new Map([
   ['@hourly', '0 * * * *'],
   ['@daily', '0 0 * * *'],
-  ['@midnight', '0 0 * * *'],
   ['@weekly', '0 0 * * 0'],
   ['@monthly', '0 0 1 * *'],
   ['@yearly', '0 0 1 1 *'],
-  ['@annually', '0 0 1 1 *'],
 ]);
+
+/** The spelling in manifests. It is part of their hashes, so a change would disturb the nodes of stored revisions. */
+export function canonicalSchedule(text: string): string {
+  return text
+    .replace('@midnight', '@daily')
+    .replace('@annually', '@yearly')
+    .replace(/\b(mon|tue|wed|thu|fri|sat|[1-6])-(sun|0)\b(?=\S*\s*$)/gi, '$1-7');
+}
 
 /** Reads a cron expression, such as `30 3 * * mon-fri`. Returns the mistake as a text if it has one. */
 export function parseSchedule(text: string): Schedule | string {
-  const words = (shorthands.get(text.trim()) ?? text.trim()).toLowerCase().split(/\s+/);
+  const canonical = canonicalSchedule(text).trim();
+  const words = (shorthands.get(canonical) ?? canonical).toLowerCase().split(/\s+/);
   if (words.length !== fields.length)
     return `expected minute, hour, day, month and weekday as in cron, such as "30 3 * * *", found ${JSON.stringify(text)}`;
   const lists: number[][] = [];
@@ -65,8 +72,7 @@ function parseRange(text: string, { least, most, names }: (typeof fields)[number
   const number = (word: string) =>
     /^\d+$/.test(word) ? Number(word) : names.includes(word) ? names.indexOf(word) + least : Number.NaN;
   const from = all ? least : number(first);
-  const end = last === undefined ? (all || step ? most : from) : number(last);
-  const to = names === weekdayNames && end === 0 && from > 0 && from < 7 ? 7 : end;
+  const to = last === undefined ? (all || step ? most : from) : number(last);
   if (!(least <= from && from <= to && to <= most)) return [];
   const by = Number(step ?? 1);
   return Array.from({ length: Math.floor((to - from) / by) + 1 }, (_, index) => from + index * by);

@@ -46,7 +46,7 @@ t.test('keys that contradict each other are refused at their place', async (t) =
   t.match(found({ beforeRollout: true, timeout: '10m' }), /^timeout .*raise rollout.nodeDeadline/);
 });
 
-t.test('a manifest spells schedules as older agents read them', async (t) => {
+t.test('a manifest keeps the spelling of schedules that its hash covers', async (t) => {
   const compiled = (schedule: string) => compileTasks(service({ schedule }), app, undefined)[0]?.schedule;
   t.strictSame(['0 3 * * sat-sun', '@midnight', '0  3 * * MON'].map(compiled), [
     '0 3 * * sat-7',

@@ -1,7 +1,7 @@
 import type { PinnedImages } from '../../artifacts/images/image.js';
 import { formatDuration, parseDuration } from '../../base/config/duration.js';
 import type { DocumentPath } from '../../base/config/yaml-document.js';
-import { isTimeZone, parseSchedule } from '../../base/time/schedule.js';
+import { canonicalSchedule, isTimeZone, parseSchedule } from '../../base/time/schedule.js';
 import type { Blueprint } from '../blueprint/blueprint.js';
 import { isApplication, kindOf } from '../blueprint/kind.js';
 import { defaultNodeDeadline } from '../spec/gate-defaults.js';
@@ -32,7 +32,7 @@ export function compileTasks(
       ...{ name, command, timeZone, nodes, oldVersionWorks, timeoutMs: timeoutMs(task) },
       ...(task.arguments && { arguments: true }),
       ...(task.input && { input: true }),
-      ...(schedule !== undefined && { schedule }),
+      ...(schedule !== undefined && { schedule: canonicalSchedule(schedule) }),
       ...(task.beforeRollout && { version: serviceVersion(service, blueprint, images) }),
     };
   });

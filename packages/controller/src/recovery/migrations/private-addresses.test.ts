@@ -17,7 +17,7 @@ async function offWith(nodes: readonly Node[], identity: object = {}): Promise<s
       putJson(keys.report(node), {
         node,
         facts: { address: `${host}:9896`, facts: {}, network },
-        measured: null,
+        measured: { failed: null },
       }),
     ];
   });
