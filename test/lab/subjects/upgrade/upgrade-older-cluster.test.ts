@@ -86,6 +86,7 @@ async function failUpgrade(t: Test): Promise<void> {
 async function undoUpgrade(t: Test): Promise<void> {
   t.equal((await type('shoal upgrade undo --yes')).code, 0);
   t.equal(await controllerVersion(), previousRelease);
+  t.equal((await type('shoal rollout watch')).code, 0);
   await untilOk(2);
   t.notMatch((await type('shoal status')).text, 'ahead');
   t.equal((await type('shoal audit verify')).code, 0);

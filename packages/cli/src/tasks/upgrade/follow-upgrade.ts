@@ -30,6 +30,7 @@ async function watchUntil(
 ): Promise<UpgradeView> {
   const reached = new AbortController();
   let printed = '';
+  let isReturning = false;
   async function* ask(): AsyncGenerator<UpgradeView> {
     // A broken build may fail in any way until its host has rolled it back.
     const { upgrade } = await client.call('upgrade.get', {}).catch((cause: unknown) => {
@@ -40,7 +41,9 @@ async function watchUntil(
   const interrupted = AbortSignal.any([context.interrupted, reached.signal]);
   await keepFollowing({ interrupted, note: context.note }, ask, (upgrade) => {
     const text = progressText(upgrade);
-    if (text !== printed) context.progress(() => text);
+    // The copy of the store to which a controller returns is from the start of its upgrade.
+    if (text !== printed && !isReturning) context.progress(() => text);
+    isReturning ||= upgrade.status === 'rolling-back';
     printed = text;
     if (isReached(upgrade)) reached.abort(upgrade);
   });
