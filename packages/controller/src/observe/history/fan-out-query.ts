@@ -64,18 +64,13 @@ export class FanOutQuery {
     this.#deps = deps;
   }
 
-  /** Runs the first round. Controllers whose parts can't answer count as missing. */
-  static async start(
-    deps: FanOutQueryDeps,
-    topic: Topic,
-    canAnswer: (part: Inventory) => boolean = () => true,
-  ): Promise<FanOutQuery> {
+  /** Runs the first round. */
+  static async start(deps: FanOutQueryDeps, topic: Topic): Promise<FanOutQuery> {
     const survey = new FanOutQuery(deps);
     const others = deps.others?.list() ?? [];
     const remote = await Promise.all(others.map((other) => survey.#inventories(other, topic)));
-    for (const part of remote.flat()) if (!canAnswer(part)) survey.#missing.add(part.controller ?? '');
     // Only the leader's own part grows in the meantime. It is the last, so no other depends on its inventory.
-    const found = newestParts<Found>([...remote.flat().filter(canAnswer), ...deps.local.inventories(topic)]);
+    const found = newestParts<Found>([...remote.flat(), ...deps.local.inventories(topic)]);
     const counted = found.map((part) => part.counted ?? {});
     survey.#parts = found.map((part, index) => ({
       ...part,

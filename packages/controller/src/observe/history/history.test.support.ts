@@ -1,6 +1,6 @@
 import { once } from 'node:events';
 import { join } from 'node:path';
-import { isMapping, type LogLine, ShutdownStack } from '@shoal/common';
+import { type LogLine, ShutdownStack } from '@shoal/common';
 import type { Test } from 'tap';
 import type { PeerCallOptions, PeerContext, Peers } from '../../base/peers/peers.js';
 import { silent } from '../telemetry/fixtures.test.support.js';
@@ -19,8 +19,6 @@ export class Histories {
   readonly members: Map<string, boolean> = new Map();
   /** Calls that are never answered, as `controller name`. */
   readonly frozen: Set<string> = new Set();
-  /** Controllers that answer like a version that can't search for words. */
-  readonly earlier: Set<string> = new Set();
   readonly #dir: string;
   readonly #handlers = new Map<string, Handler>();
   readonly #stops = new Map<string, ShutdownStack>();
@@ -82,14 +80,12 @@ export class Histories {
       if (this.frozen.has(`${to} ${name}`)) return await once(signal, 'abort').then(() => []);
       return this.#handlers.get(`${to} ${name}`)?.(asJson<never>(input), { from, signal });
     };
-    const sent = <O>(to: string, piece: O): O =>
-      asJson<O>(this.earlier.has(to) && isMapping(piece) ? { ...piece, searchesWords: undefined } : piece);
     return {
       handle,
       handleStream: handle,
       call: async (...call) => asJson(await run(...call)),
       async *stream<O>(...call: Parameters<Peers['stream']>) {
-        for await (const piece of (await run(...call)) as AsyncIterable<O>) yield sent(call[0], piece);
+        for await (const piece of (await run(...call)) as AsyncIterable<O>) yield asJson<O>(piece);
       },
     };
   }

@@ -131,14 +131,3 @@ t.test('a controller that led days ago answers with the shortest periods that it
   const again = (await world.open('a')).lead();
   t.match(await again.traffic.query({ since: world.now - hourMs }), { stepMs: minuteMs });
 });
-
-t.test('an earlier version is named instead of returning lines that were not searched for', async (t) => {
-  const world = new Histories(t);
-  await send((await world.open('a')).lead(), 1, 3);
-  world.earlier.add('a');
-  const b = (await world.open('b')).lead();
-  await send(b, 3, 5);
-  const { lines, missing } = await b.logs.search({ search: '3' });
-  t.strictSame([texts(lines), missing], [['line 3'], ['a']]);
-  t.equal((await b.logs.search({ grep: 'line' })).lines.length, 5);
-});

@@ -14,21 +14,15 @@ export function mergedLogs(
   own: OpenLogStorage,
   deps: FanOutQueryDeps & { readonly now: () => number },
 ): LogStorage {
-  const start = ({ node, search, before, after, oldest }: LogQuery, counts = false): Promise<FanOutQuery> => {
-    const isPlain = !(search || before || after || oldest || counts);
-    return FanOutQuery.start(
-      deps,
-      { of: 'logs', node },
-      ({ searchesWords = false }) => isPlain || searchesWords,
-    );
-  };
+  const start = ({ node }: Pick<LogQuery, 'node'>): Promise<FanOutQuery> =>
+    FanOutQuery.start(deps, { of: 'logs', node });
   return {
     append: (...batch) => own.append(...batch),
     search: async (query) => search(await start(query), query),
     async histogram(asked) {
       const query = countQuery(asked, deps.now());
       const { since, until, steps } = query;
-      const survey = await start(query, true);
+      const survey = await start(query);
       const parts = await survey.ask('histogram', (part) => ({
         ...questionOf(query, part),
         since,
@@ -38,11 +32,7 @@ export function mergedLogs(
       return { ...mergeHistograms(steps, parts), ...survey.gaps };
     },
     async usage(query) {
-      const survey = await FanOutQuery.start(
-        deps,
-        { of: 'logs', node: query.node },
-        ({ reportsUsage = false }) => reportsUsage,
-      );
+      const survey = await start(query);
       const parts = await survey.ask('usage', (part) => questionOf(query, { ...part, skip: {} }));
       return { sources: sumUsage(parts.flat()), ...own.limits, ...survey.gaps };
     },

@@ -19,9 +19,8 @@ export type Topic =
 /** The answer to it. */
 export type Inventory = Partial<TrafficInventory> & {
   readonly held: SequenceRanges;
-  /** Earlier versions ignore `search`, `before`, `after` and `oldest`. */
+  /** A leader of 0.4.0 only searches controllers that send these two. */
   readonly searchesWords?: true;
-  /** Earlier versions can't answer `usage`. */
   readonly reportsUsage?: true;
 };
 
