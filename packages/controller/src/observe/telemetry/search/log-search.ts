@@ -35,7 +35,7 @@ export function mergeSearches(results: readonly FoundLines[], query: LogQuery): 
   const hits = new Hits(query);
   for (const { lines } of results) for (const line of lines) hits.add(line);
   const cut = results.filter(({ truncated }) => truncated);
-  // Earlier versions don't send `next`.
+  // A result has no `next` if another search wouldn't get further.
   const edges = cut.flatMap(({ next, lines }): LogPosition[] =>
     next === undefined ? lines.slice(0, 1) : [parseLogPosition(next)],
   );
