@@ -90,7 +90,7 @@ export async function startGitServer(host: Host): Promise<GitServer> {
       await host.exec('cat >> /home/git/ca.pem', {
         input: (await cluster.shoal(['controller', 'ca'])).stdout,
       });
-      await cluster.shoal(['git', 'sync']);
+      await cluster.shoal(['git', 'sync'], { timeoutMs: 120_000 });
     },
   };
 }
