@@ -117,7 +117,7 @@ const slowParts = {
     const { releasedPackages, releaseBeforeLast } = await lab('cluster/released-packages.js');
     await releasedPackages(releaseBeforeLast);
   },
-  'upgrade-(last|older)|(requests|teams|engine)-upgrade|requests-drain|engine-idle': async () =>
+  'upgrade-(last|older|return)|(requests|teams|engine)-upgrade|requests-drain|engine-idle': async () =>
     (await lab('cluster/released-packages.js')).releasedPackages(),
   'operate-export|busy-collector': () => script('programs/otel-collector.mjs', '--install'),
 };

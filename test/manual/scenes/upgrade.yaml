@@ -8,5 +8,5 @@ setup: |
 skip:
   Upgrade the controller and the agents: needs a cluster of the previous release, as in the lab's upgrade-last-release
   Update blueprints with known faults: needs an upgraded cluster, as in the lab's upgrade-older-cluster
-  Return the controller: needs a failed upgrade, as in the lab's upgrade-older-cluster
+  Return the controller: needs a failed upgrade, as in the lab's upgrade-return
   Check the cluster: needs a cluster of the previous release, as in the lab's upgrade-older-cluster

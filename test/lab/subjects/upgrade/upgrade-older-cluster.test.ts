@@ -1,13 +1,11 @@
-import { rmSync } from 'node:fs';
-import { previousRelease, type StatusView, type VersionsView, version } from '@shoal/common';
-import t, { type Test } from 'tap';
+import { previousRelease, type StatusView, version } from '@shoal/common';
+import t from 'tap';
 import { describeLoad, startLabLoad } from '../../cluster/load.js';
 import { lastRelease, releaseBeforeLast, releasedPackages } from '../../cluster/released-packages.js';
-import { buildsMount, makeBuilds } from '../../cluster/upgrade-builds.js';
-import { createReleasedCluster, newPackages } from './released-cluster.js';
+import { createReleasedCluster } from './released-cluster.js';
 
 // A cluster that was created two releases ago lacks some defaults, and has a blueprint with a security hole. It can't skip
-// a release, returns from a failed upgrade, and ends like a new cluster. One node is off for both upgrades.
+// a release, and ends like a new cluster. One node is off for both upgrades.
 
 const spec = (greeting: string): string => `
 cluster: shoal
@@ -30,20 +28,12 @@ services:
 `;
 
 t.setTimeout(1_500_000);
-const crash = (text: string): string => `throw new Error('broken build');${text}`;
-const builds = await makeBuilds(
-  { broken: { name: 'shoal-agent', file: 'usr/lib/shoal/agent.cjs', edit: crash } },
-  newPackages,
-);
-t.teardown(() => rmSync(builds, { recursive: true, force: true }));
-const binds = { [buildsMount]: builds, '/opt/previous': await releasedPackages(lastRelease) };
+const binds = { '/opt/previous': await releasedPackages(lastRelease) };
 const cluster = await createReleasedCluster(t, releaseBeforeLast, { binds, spares: ['fresh'] });
 const { lab, controller, type, versions } = cluster;
 const [balancer, away] = [lab.host('node1'), lab.host('node3')];
 const [first = ''] = await versions();
 
-const controllerVersion = async (): Promise<string> =>
-  (await cluster.ask<VersionsView>('upgrade', 'show')).controller;
 const answer = async (address: string): Promise<string> => (await lab.fetch(`http://${address}/`)).body;
 const untilOk = (count: number) =>
   lab.waitFor(async () => (await cluster.ask<StatusView>('status')).nodes['ok'] === count, {
@@ -74,48 +64,8 @@ await t.test('an older controller is told which release to go through', { bail: 
   }
   t.equal((await type('shoal upgrade --yes /opt/previous/*.deb')).code, 0);
   t.same(await versions(), [previousRelease, previousRelease, first]);
-});
-
-async function failUpgrade(t: Test): Promise<void> {
-  const failed = await type(`shoal upgrade --yes --timeout 40s ${buildsMount}/broken/*.deb`);
-  t.not(failed.code, 0);
-  t.match(failed.text, '"shoal upgrade undo"');
-  t.same([await controllerVersion(), await versions()], [version, [previousRelease, previousRelease, first]]);
-}
-
-async function undoUpgrade(t: Test): Promise<void> {
-  t.equal((await type('shoal upgrade undo --yes')).code, 0);
-  t.equal(await controllerVersion(), previousRelease);
-  t.equal((await type('shoal rollout watch')).code, 0);
-  await untilOk(2);
-  t.notMatch((await type('shoal status')).text, 'ahead');
-  t.equal((await type('shoal audit verify')).code, 0);
-}
-
-await t.test('after a failed upgrade, one command returns the controller', { bail: true }, async (t) => {
   await type('shoal settings enable apply.keepBlueprints');
-  await failUpgrade(t);
-  t.match((await type('shoal status')).text, /node1.*shoal upgrade/s);
-  await cluster.shoal(['token', 'create']);
-  t.match((await type('shoal upgrade undo')).text, /These changes can be lost:.*token\.create.*add --yes/s);
-  t.equal(await controllerVersion(), version);
-  await undoUpgrade(t);
-  await cluster.apply(spec('second'), 'after the return');
-  t.match(await answer(balancer.address), 'second');
-});
-
-await t.test('older agents get no change, also not after the return', { bail: true }, async (t) => {
-  await failUpgrade(t);
-  await controller.write('/root/cluster.yaml', spec('never'));
-  t.match(
-    (await type('shoal plan cluster.yaml')).text,
-    'node2 until the agent is upgraded. Run: shoal upgrade',
-  );
-  const applied = await type('timeout 10 shoal apply cluster.yaml --yes');
-  t.not(applied.code, 0);
-  t.match(applied.text, /node2.*shoal upgrade/);
-  await undoUpgrade(t);
-  t.match(await answer(balancer.address), 'second');
+  await cluster.apply(spec('second'), 'node3 misses this');
 });
 
 await t.test('the upgrade prints the new defaults, and only its own flag updates blueprints', async (t) => {
