@@ -26,7 +26,7 @@ const reaches = (id: string, phase: string) =>
 /** A controller that migrates its store, and then ends. */
 const migrateAndCrash = (text: string): string =>
   text
-    .replace(/(migrations:\[[\w,]+)\]/, '$1,async()=>[]]')
+    .replace(/(thisProgram=\{version,chain:)(\w+)/, '$1[...$2,[99,async()=>{}]]')
     .replace('"controller started"', 'process.exit(1)');
 
 /** Everything that a rollback must restore. */
