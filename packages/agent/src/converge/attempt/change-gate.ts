@@ -5,6 +5,7 @@ import { isInForce } from '../model/state.js';
 import type { RehearsalResult } from '../rehearsal/compare.js';
 import type { AttemptContext } from './attempt-context.js';
 import { waitForReturn } from './drain.js';
+import { awaitFirstAnswer } from './first-answer.js';
 import type { BetweenChecks } from './gate.js';
 import { passGate } from './gate.js';
 import { gateSummaryOf } from './gate-summary.js';
@@ -171,8 +172,9 @@ export class ChangeGate implements BetweenChecks {
     return isBrief && health ? { ...this.#service, health: { ...health, healthyForMs: 0 } } : this.#service;
   }
 
-  /** Throws StepFailed if the service answers worse than before. */
+  /** Throws StepFailed if the service answers worse than before, or if it is new and serves nothing. */
   async rehearse(): Promise<void> {
+    await awaitFirstAnswer(this.#service, this.#attempt);
     this.#rehearsal ??= await rehearse(this.#service, this.#attempt);
     if (this.wasRefused) this.#attempt.drains.trust(this.#service.name);
   }

@@ -1,4 +1,4 @@
-import { coded, formatDuration, type ListeningPort } from '@shoal/common';
+import { type CodedText, coded, formatDuration, type ListeningPort } from '@shoal/common';
 import { StepError } from '../../host/step-error.js';
 import type { ProcessSpec, ProcessStatus } from '../../supervise/supervisor.js';
 import type { HealthResult } from '../context/health.js';
@@ -144,8 +144,13 @@ export async function requireSameProcess(
   const what = isOther
     ? coded('process-replaced', { service: service.name, before: `${first.pid}`, now: `${now.pid}` })
     : explained;
+  throw withOutput(what, lines);
+}
+
+/** A failure with the program's output, whose most telling line also ends the message. */
+export function withOutput(failure: CodedText, lines: readonly string[]): StepError {
   const line = lastWords(lines);
-  throw new StepError(line === undefined ? what : coded('last-output', { line }, what), lines);
+  return new StepError(line === undefined ? failure : coded('last-output', { line }, failure), lines);
 }
 
 /** Longer lines don't fit into a sentence; they are only in the output. */

@@ -12,6 +12,8 @@ export const failureTexts = {
   'copy-failed': 'the second copy, which must listen on port {port}, failed: {cause}',
   'proxy-not-ready': '{detail}',
   'rehearsal-worse': '{detail}',
+  'nothing-served':
+    'the new service served no request within {deadline}: {detail}. If that is intended, set healthPath to a path that works',
   'balancer-refuses':
     'the load balancer refuses all connections at {origins}. Let it listen on that address; for IPv6, set ipv6: true',
   'backends-lost': '{detail}',
