@@ -28,7 +28,7 @@ export async function compareChange(options: BenchOptions): Promise<Measurement>
   // That path isn't logged. Otherwise the gate would take the watch for clients, and no host would be idle.
   const watch = new Watch(
     lab,
-    urls.map((url) => `${url}healthz`),
+    urls.map((url) => `${url}.shoal/health`),
   );
   const trials = new Trials({ rounds, watch, startLoad: () => new Load(lab, urls), progress });
   try {

@@ -70,6 +70,7 @@ parameters:
       How long to wait for more of a backend's response before the request fails. WebSockets and event streams may
       pause for an hour
   #include shared/web/proxy-parameters.yaml
+  #include shared/web/health-parameter.yaml program="web server"
   workerProcesses:
     type: string
     pattern: "^(auto|[1-9][0-9]{0,2})$"

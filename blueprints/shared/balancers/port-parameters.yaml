@@ -17,12 +17,7 @@ tlsRedirect:
   type: boolean
   default: true
   description: Redirect HTTP to HTTPS with status 308, for host names that have a certificate
-healthPath:
-  type: string
-  pattern: "^(|(/[A-Za-z0-9._~-]+)+)$"
-  expected: a path such as /healthz
-  default: /healthz
-  description: Path that the load balancer itself answers with 200, even while it is drained. Empty turns it off
+#include shared/web/health-parameter.yaml program="load balancer"
 adminPort:
   type: integer
   minimum: 1

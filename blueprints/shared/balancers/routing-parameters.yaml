@@ -347,4 +347,5 @@ healthPort:
   maximum: 65535
   default: 0
   description: >-
-    Additional TCP port that serves only healthPath and readyPath, without TLS or PROXY protocol. 0 turns it off
+    Additional TCP port that serves only healthPath, readyPath and /healthz, without TLS or PROXY protocol. 0 turns
+    it off

@@ -15,7 +15,7 @@ export const clients = { office: 20, denied: 21, other: 22 } as const;
 
 /** The paths that requests start from, by host. A host that is listed twice gets more of them. */
 const shop = `/ /cart /admin /admin/ /admin/users /admin/help /admin/help/x /internal/metrics /internal/other /report.csv
-  /vault /vault/keys /app /app/queues/%2F/q /beta/x /old/page /closed /api/items /administrator /healthz`;
+  /vault /vault/keys /app /app/queues/%2F/q /beta/x /old/page /closed /api/items /administrator /healthz /.shoal/health`;
 const places: readonly (readonly [host: string, paths: string])[] = [
   ['shop.example', shop],
   ['shop.example', shop],
@@ -33,7 +33,7 @@ const endings =
   '; ;x ;x=1;y %3b %3Bx . .. %2e %20 %09 %0a %0d%0a %00 %3f %3Fx %23 # #x % %zz %2 %25 %c0%af %ff * : ~ .json';
 const tails = '/ // /. /.. /../ /../.. /%2e%2e /..%2f /..; /..%3f /... /.x /x /;x';
 const detours =
-  '/admin/help/.. /assets/.. /open/.. /app/.. /status/.. /oauth2/.. /healthz/.. /app/%2e%2e /open/..; /.. /. / //x /x/y/../..';
+  '/admin/help/.. /assets/.. /open/.. /app/.. /status/.. /oauth2/.. /.shoal/health/.. /app/%2e%2e /open/..; /.. /. / //x /x/y/../..';
 const queries = '? ?a=1 ?next=/../admin ?a=%2F&b=%zz ?a=1?b ?/admin';
 const userHeaders =
   'x-forwarded-user X-Forwarded-Email x-forwarded-groups X_Forwarded_User x-original-url X-Rewrite-URL';

@@ -198,7 +198,7 @@ for (const balancer of balancers) {
         t.equal(await bodyOf('/root/x'), `${network}.1:18401 /x`);
         t.equal(await bodyOf('/root'), `${network}.1:18401 /`);
         t.match(await ask(`http://${own}:8080/nobody/x`), { status: 503, headers: { 'retry-after': '5' } });
-        t.equal(await bodyOf('/healthz'), 'ok\n');
+        t.equal(await bodyOf('/.shoal/health'), 'ok\n');
       });
 
       t.test('a cookie keeps a client on its node', async (t) => {

@@ -30,6 +30,7 @@ t.test('nginx serves, changes gracefully, refuses what it can not read', { skip 
   t.match(report, { state: 'IDLE', failedHash: '', failure: null });
   t.equal(await fetchText(`http://${address}:8080/`), 'hello');
   t.equal(await fetchText(`http://${address}:8080/healthz`), 'ok\n');
+  t.equal(await fetchText(`http://${address}:8080/.shoal/health`), 'ok\n');
   const master = Number(readFileSync(join(directory, 'nginx.pid'), 'utf8'));
 
   const metrics = host.converger.observed()[0]?.metrics[0];

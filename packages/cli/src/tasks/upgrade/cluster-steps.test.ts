@@ -30,7 +30,8 @@ function stepsOf(services: Record<string, Params>, more: Partial<ClusterFacts> =
 t.test('a cluster only gets the steps that concern it', (t) => {
   t.same(
     stepsOf({
-      'haproxy@1.6.0': {},
+      'haproxy@1.8.0': {},
+      'nginx@1.7.0': { root: '/srv' },
       'app@1.1.0': {},
       'postgresql@1.2.0': { backupRepository: { path: '/a' } },
     }),
@@ -39,8 +40,9 @@ t.test('a cluster only gets the steps that concern it', (t) => {
   t.same(stepsOf({ 'haproxy@1.6.0': { sites: [{ tls: 'a' }] }, 'app@1.1.0': { packages: ['a'] } }), [
     'body-size: haproxy',
     'package-services: app',
+    'health-path: haproxy',
   ]);
-  t.same(stepsOf({ 'haproxy@1.6.0': { tls: 'a', maxBodySize: '9m' } }), []);
+  t.same(stepsOf({ 'haproxy@1.6.0': { tls: 'a', maxBodySize: '9m' } }), ['health-path: haproxy']);
   t.same(stepsOf({ 'app@1.1.0': { environment: { packages: 'a' } } }), []);
   t.end();
 });
@@ -48,7 +50,16 @@ t.test('a cluster only gets the steps that concern it', (t) => {
 t.test('each way to serve HTTPS gets the step for uploads, also if one route has its own limit', (t) => {
   const routes = [{ path: '/upload', maxBodySize: '9m' }];
   for (const params of [{ tlsCertificate: { certificate: 'a' } }, { sites: [{ tls: 'a', routes }] }])
-    t.same(stepsOf({ 'haproxy@1.6.0': params }), ['body-size: haproxy']);
+    t.same(stepsOf({ 'haproxy@1.6.0': params }), ['body-size: haproxy', 'health-path: haproxy']);
+  t.end();
+});
+
+t.test('whatever stops answering /healthz by itself gets a step', (t) => {
+  t.same(stepsOf({ 'nginx-lb@1.7.0': {}, 'nginx@1.7.0': { upstreams: ['a:1'] } }), [
+    'health-path: nginx-lb',
+    'gateway-health-path: nginx',
+  ]);
+  t.same(stepsOf({ 'nginx-lb@1.7.0': { healthPath: '/up' } }), ['dns-probe: nginx-lb']);
   t.end();
 });
 
@@ -75,7 +86,7 @@ t.test('only the defaults that change something in a cluster are listed', (t) =>
   t.equal(listed({}), '');
   t.equal(listed({ 'redis@1.3.0': {} }), 'keepBlueprints unconfirmed');
   t.equal(listed({ 'nginx@1.7.0': {} }), 'keepBlueprints unconfirmed changedAnswers brokenAnswers');
-  t.equal(listed({ 'haproxy@1.7.0': {}, 'app@1.2.0': {} }), apply);
+  t.equal(listed({ 'haproxy@1.8.0': {}, 'app@1.3.0': {} }), apply);
   t.equal(listed({}, { hasPrivateAddresses: true }), 'privateAddresses');
   const spec = { services: {}, network: { privateAddresses: false } };
   t.equal(listed({}, { hasPrivateAddresses: true, spec }), '', 'the spec has decided');

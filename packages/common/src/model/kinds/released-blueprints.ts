@@ -87,6 +87,7 @@ export function releasedByName(name: string): ReleasedBlueprint | undefined {
 type Fault = readonly [blueprint: string, since: string, fixedIn: string, text: string, key?: string];
 
 const copiedHeaders = 'clients can send the copyHeaders of forwardAuth on other routes';
+const hiddenHealth = "by default, a site's /healthz answers 200 even if all its backends are down";
 
 /** What is known to be wrong in released versions, by what it puts at risk. */
 export const releasedFaults: Readonly<Record<'data' | 'security' | 'other', readonly Fault[]>> = {
@@ -121,6 +122,7 @@ export const releasedFaults: Readonly<Record<'data' | 'security' | 'other', read
     ['files', '1.0.0', '1.1.0', "the program doesn't start on Python 3.10"],
     ['haproxy', '1.0.0', '1.7.0', "a POST that its backend doesn't answer can run twice, and isn't logged"],
     ['haproxy', '1.6.0', '1.7.0', 'a client that leaves during a restart can crash HAProxy 2.6'],
+    ['haproxy', '1.0.0', '1.8.0', hiddenHealth],
     ['keepalived', '1.0.0', '1.1.0', "the program doesn't start on Python 3.10"],
     ['keycloak', '1.0.0', '1.1.0', "new groups and clients' service accounts aren't added to a realm"],
     ['keycloak', '1.0.0', '1.1.0', "the device flow's settings are reset"],
@@ -130,6 +132,9 @@ export const releasedFaults: Readonly<Record<'data' | 'security' | 'other', read
     ['krakend', '1.0.0', '1.5.0', "an endpoint's own `max_rate: 0` can make the configuration invalid"],
     ['nginx', '1.0.0', '1.5.0', "a proxy_set_header in extraConfig removes Shoal's headers"],
     ['nginx', '1.1.0', '1.5.0', "logrotate can't make it reopen its logs on Debian"],
+    ['nginx', '1.0.0', '1.8.0', hiddenHealth, 'upstreams'],
+    ['nginx', '1.0.0', '1.8.0', hiddenHealth, 'memberPort'],
+    ['nginx-lb', '1.0.0', '1.8.0', hiddenHealth],
     ['nginx-lb', '1.0.0', '1.5.0', "a proxy_set_header in extraConfig removes Shoal's headers"],
     ['nginx-lb', '1.1.0', '1.5.0', "logrotate can't make it reopen its logs on Debian"],
     ['openldap', '1.0.0', '1.1.0', "the server doesn't start on Debian 13 or Python 3.10"],
@@ -199,5 +204,23 @@ export const releasedChanges: readonly ReleasedChange[] = [
     since: { app: '1.2.0' },
     with: ['packages'],
     text: 'After the update, services that its packages bring, such as memcached, are disabled on new nodes. If it needs them, set "packageServices: true"',
+  },
+  {
+    name: 'health-path',
+    since: { haproxy: '1.8.0', 'nginx-lb': '1.8.0' },
+    without: 'healthPath',
+    text: 'After the update, /healthz goes to your sites, and the load balancer answers /.shoal/health. If an outer load balancer or a monitor checks /healthz, first set "healthPath: /healthz", or move that check to "readyPath". keepalived and dns-failover need no change',
+  },
+  {
+    name: 'dns-probe',
+    since: { haproxy: '1.8.0', 'nginx-lb': '1.8.0' },
+    with: ['healthPath'],
+    text: 'After the update, the load balancer answers the probes of dns-failover for /healthz, whatever its "healthPath" is. If they should reach a site, set "probePath: /healthz?site" in dns-failover',
+  },
+  {
+    name: 'gateway-health-path',
+    since: { nginx: '1.8.0' },
+    with: ['upstreams', 'memberPort'],
+    text: 'After the update, /healthz goes to the upstreams, and nginx answers /.shoal/health. If a load balancer or a monitor checks /healthz and the upstreams lack that path, update with "blueprint: nginx@1.8.0" and "healthPath: /healthz" in one change',
   },
 ];

@@ -62,6 +62,8 @@ export function traceRequest(params: BalancerParams, request: TracedRequest): Ro
     if (authority !== undefined && !isSameAuthority(authority, host, request.isSecure))
       return answer(400, "the Host header differs from the URL's host");
   }
+  if (request.target === '/healthz' && request.headers.get('user-agent') === 'shoal-dns-failover')
+    return answer(200, 'it is the default probe of dns-failover');
   if (read === healthPath) return answer(200, 'it is the healthPath');
   if (read === readyPath) return answer(200, 'it is the readyPath; during a drain the status is 503');
   const parsed = { ...request, name, sent, read, query };

@@ -190,7 +190,7 @@ for (const [index, balancer] of balancers.entries()) {
         (await edge.ask(`http://${url}`, { localAddress })).status;
       t.equal(await from('127.0.1.1', 'a.example/'), 200);
       t.equal(await from('127.0.1.1', 'a.example/all'), 503);
-      for (const url of ['a.example/status', 'a.example/healthz', 'plain.example/'])
+      for (const url of ['a.example/status', 'a.example/.shoal/health', 'plain.example/'])
         t.equal(await from('127.0.0.1', url), 200, url);
     });
   });

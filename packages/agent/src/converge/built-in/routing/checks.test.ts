@@ -19,7 +19,7 @@ const refused: readonly (readonly [Params, string | RegExp])[] = [
   [{ ...site({ backend: 'web' }), port: 80 }, /^port: .* the load balancer's own port is listenPort/],
   [{ ...site({ backend: 'web' }), paths: [{ path: '/a', ...web }] }, 'paths only work together with service'],
   [{ ...web, proxyProtocol: true }, 'proxyProtocol: PROXY protocol needs trustedProxies'],
-  [{ ...web, readyPath: '/healthz' }, 'readyPath: /healthz is also healthPath'],
+  [{ ...web, readyPath: '/.shoal/health' }, 'readyPath: /.shoal/health is also healthPath'],
   [{ ...web, healthPort: 80 }, 'healthPort: this load balancer already uses port 80'],
   [backend({}), 'backend "web" needs service and port, or servers'],
   [backend({ service: 'web' }), 'backend "web" needs port'],

@@ -65,7 +65,7 @@ for (const [index, balancer] of balancers.entries()) {
       t.same(await statuses('/readyz'), [200, 200, 200]);
       state = 'draining';
       t.same(await statuses('/readyz'), [503, 503, 503]);
-      t.same(await statuses('/healthz'), [200, 200, 200]);
+      t.same(await statuses('/.shoal/health'), [200, 200, 200]);
       t.equal((await edge.received('http://app.example/')).by, 'app', 'requests are still served');
       await new Promise((resolve) => agent.close(resolve));
       t.same(await statuses('/readyz'), [200, 200, 200]);

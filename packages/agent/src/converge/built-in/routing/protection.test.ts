@@ -91,7 +91,7 @@ for (const [index, blueprint] of protecting.entries()) {
       t.same(
         await edge.answers(
           many(() => '10.2.0.1'),
-          '/healthz',
+          '/.shoal/health',
         ),
         ['200 ok'],
       );
@@ -197,7 +197,7 @@ for (const [index, blueprint] of protecting.entries()) {
       await t.test('locations in extraConfig keep their captures, and nginx warns of nothing', async (t) => {
         const extraConfig = `location ~ ^/own/(.*)$ { proxy_pass http://127.47.0.${index + 1}:8080/$1; }`;
         await edge.apply({}, { extraConfig });
-        t.same(await edge.answers(['10.12.0.1'], '/own/healthz'), ['200 ok']);
+        t.same(await edge.answers(['10.12.0.1'], '/own/.shoal/health'), ['200 ok']);
         t.notMatch(
           readFileSync(join(edge.host.dataDir, 'services/edge/error.log'), 'utf8'),
           /\[(warn|emerg)\]/,

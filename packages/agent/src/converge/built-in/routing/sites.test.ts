@@ -52,7 +52,7 @@ for (const [index, balancer] of balancers.entries()) {
         headers: { 'retry-after': '5' },
       });
       t.match(await edge.ask('http://shop.example/'), { status: 404, body: 'no site has this host name\n' });
-      t.match(await edge.ask('http://shop.example/healthz'), { status: 200, body: 'ok\n' });
+      t.match(await edge.ask('http://shop.example/.shoal/health'), { status: 200, body: 'ok\n' });
 
       const paths = [{ path: '/old', service: 'next', port: 18401, rewrite: '/new' }];
       await edge.apply({ backends, sites, service: 'web', port: 18400, paths });
@@ -190,7 +190,7 @@ for (const [index, balancer] of balancers.entries()) {
         status: 308,
         headers: { location: 'https://a.example:8443/x?y' },
       });
-      t.match(await edge.ask('http://a.example/healthz'), { status: 200 });
+      t.match(await edge.ask('http://a.example/.shoal/health'), { status: 200 });
       t.equal(await by('http://x.b.example/'), 'outside');
       t.match(await by('http://plain.example/'), /one|two/, 'no redirect without a certificate');
       t.match(await edge.ask('https://other.example/'), { status: 404 });

@@ -1,0 +1,42 @@
+import { needs } from '@shoal/common/testing/needs';
+import t from 'tap';
+import { Protected, protecting } from './protected.test.support.js';
+
+for (const [index, blueprint] of protecting.entries()) {
+  const skip = needs(blueprint === 'haproxy' ? 'haproxy' : 'nginx');
+  t.test(blueprint, { skip }, async (t) => {
+    const address = `127.47.20.${index + 1}`;
+    const edge = await Protected.start(t, blueprint, address);
+    const answer = async (path: string, headers: Record<string, string> = {}) => {
+      const { status, body } = await edge.ask('127.0.0.1', path, headers);
+      return status === 200 ? body.trim() : status >= 502 ? 'down' : status;
+    };
+    // What every version of dns-failover sends.
+    const prober = { 'user-agent': 'shoal-dns-failover' };
+    const deadBackend = blueprint === 'nginx' ? { upstreams: [`${address}:8082`] } : { backendPort: 8082 };
+
+    await t.test("a site's /healthz reaches the site", async (t) => {
+      await edge.apply({});
+      t.equal(await answer('/healthz'), 'served');
+      t.equal(await answer('/.shoal/health'), 'ok');
+      t.equal(await answer('/healthz', prober), 'ok');
+      t.equal(await answer('/healthz?site', prober), 'served');
+      t.equal(await answer('/', prober), 'served');
+    });
+
+    await t.test('with all backends down it fails, and the probes of the balancer pass', async (t) => {
+      await edge.apply({}, deadBackend);
+      t.equal(await answer('/healthz'), 'down');
+      t.equal(await answer('/.shoal/health'), 'ok');
+      t.equal(await answer('/healthz', prober), 'ok');
+    });
+
+    await t.test('the default probe of dns-failover passes with any healthPath', async (t) => {
+      for (const healthPath of ['/healthz', '/up', '']) {
+        await edge.apply({}, { ...deadBackend, healthPath });
+        t.equal(await answer('/healthz', prober), 'ok', healthPath);
+        t.equal(await answer('/healthz'), healthPath === '/healthz' ? 'ok' : 'down', healthPath);
+      }
+    });
+  });
+}
