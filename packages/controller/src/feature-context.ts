@@ -1,3 +1,4 @@
+import type { Notice } from '@shoal/common';
 import type { BaseConfig } from './base/config/base-config.js';
 import type { UploadReplicas } from './changes/uploads/replicas.js';
 import type { Takeover } from './fleet/takeover/takeover.js';
@@ -45,6 +46,8 @@ export interface FeatureContext
   readonly alertCodes: AlertCodes;
   /** What all features find wrong. Not while they open. */
   readonly conditions: () => Promise<readonly Condition[]>;
+  /** The notices of the status, without those of alerts. Not while features open. */
+  readonly statusNotices: () => Promise<readonly Notice[]>;
   /** Runs operations with their audit records. Not while features open. */
   readonly operations: () => Dispatcher;
   /** The active revision, and the newest unless it was rolled back. */

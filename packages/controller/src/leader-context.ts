@@ -14,7 +14,10 @@ import type { ProcessModules } from './process-modules.js';
 import { balancingOf } from './serve/status/service-backends.js';
 
 /** The context of features, without what needs all of them. */
-export type LeaderContext = Omit<FeatureContext, 'alertCodes' | 'conditions' | 'operations'> &
+export type LeaderContext = Omit<
+  FeatureContext,
+  'alertCodes' | 'conditions' | 'statusNotices' | 'operations'
+> &
   Pick<ProcessModules, 'config'>;
 
 /** Opens what is wired by hand: gossip, core, timeline and the controller's role. */

@@ -27,10 +27,10 @@ export interface LeaderApi extends Pick<OpenFeatures<unknown>, 'addRoutes' | 'se
 /** All parts of a leader. */
 export type LeaderModules = FeatureModules & Views;
 
-type Views = Pick<
-  CoreOperationDeps,
-  'status' | 'services' | 'topology' | 'canary' | 'liveTraffic' | 'listControllers'
->;
+interface Views
+  extends Pick<CoreOperationDeps, 'services' | 'topology' | 'canary' | 'liveTraffic' | 'listControllers'> {
+  readonly status: ClusterStatus;
+}
 
 /** Opens the features, and the operations and metrics on them. */
 export async function openFeatures(
@@ -43,11 +43,12 @@ export async function openFeatures(
       ...context,
       alertCodes: features.alertCodes,
       conditions: () => opened.conditions(),
+      statusNotices: () => parts.status.noticesForAlerts(),
       operations: () => dispatcher,
     },
     stops,
   );
-  const parts = { ...opened.parts, ...createViews(modules, opened) };
+  const parts: LeaderModules = { ...opened.parts, ...createViews(modules, opened) };
   const metrics = openMetrics(modules, opened, stops);
   const dispatcher: Dispatcher = createDispatcher<AllOperationDeps>({
     ...context,

@@ -41,9 +41,8 @@ const link = (heading) => `[${heading}](#${heading.toLowerCase().replaceAll(' ',
 const quote = (text) => escaped(text.replaceAll('|', ''));
 
 function entryBlocks([name, { shows, means, remedy }]) {
-  const alert = name in alertCodes ? `**Sent as an alert (${alertCodes[name]}).** ` : '';
   const quotes = shows.map((text) => `> ${quote(text)}`).join('\n>\n');
-  return [`### ${name}`, quotes, alert + means, `**What to do:** ${remedy}`];
+  return [`### ${name}`, quotes, means, `**What to do:** ${remedy}`];
 }
 
 function serviceBlocks({ title, text = [], warnings }) {
@@ -60,8 +59,8 @@ function ruleRow({ alert, for: delay = '', labels, annotations }) {
 export const title = 'Notices and alerts';
 export const source = `${code(`${folder}notices.yaml`)} and ${code('service-warnings.yaml')}`;
 export const blocks = [
-  `A **notice** is a message in \`shoal status\` or the console about something that needs your attention. An **alert** is a
-notice that the controller also [sends to your chat, e-mail or Alertmanager](docs/guides/alerts.md). For the error of a
+  `A **notice** is a message in \`shoal status\` or the console about something that needs your attention. If its severity
+is \`critical\` or \`warning\`, the controller also [sends it to your chat, e-mail or Alertmanager](docs/guides/alerts.md) as an **alert**. For the error of a
 command, see [Error reasons](docs/reference/errors.md).`,
   `To find an entry, search this page for a few words of the message. \`…\` stands for names and numbers. Each heading is the
 notice's \`code\`, as in \`shoal status --json\` and in webhooks. Codes are stable, but messages may change. Alertmanager

@@ -147,7 +147,7 @@ sso.checkEvery: "How often the controller asks the provider whether the sessions
 sso.providerChecksUsers: Declares that Janssen or Gluu has `checkUserPresenceOnRefreshToken` turned on, which ends the warning about disabled users.
 alerts: Thresholds for alerts, and who is notified.
 alerts.after: How long a problem must last before its alert is sent.
-alerts.repeat: Time after which an alert that is still active is sent again; at least 1m.
+alerts.repeat: Time after which an alert that is still active is sent again; at least 1m. Warnings that aren't measured, such as a missing backup, are repeated once a day at most.
 alerts.errorRate: Alert if more than this share of requests fails, for a whole service or for one of its nodes or backends.
 alerts.minRequests: Minimum number of requests within 30 seconds for an alert about errors or latency.
 alerts.latencyFactor: Alert if the 95th percentile of latency exceeds the usual value of the previous hour by this factor.
@@ -177,6 +177,7 @@ alerts.receivers[].smtp:
   examples: ["mail.example.com:587"]
 alerts.receivers[].from: "Sender of e-mails. Default: the address in email."
 alerts.receivers[].helo: "Host name to send to the mail server in the greeting (EHLO). Default: this host's name if it includes a domain, otherwise the sender's domain."
+alerts.receivers[].severity: "With `critical`, this receiver gets no warnings, which suits one that wakes people. Default: `warning`."
 alerts.receivers[].user: User name for the mail server or Alertmanager.
 alerts.receivers[].passwordFile: File that contains the password of `user`. A mail server only gets it over an encrypted connection.
 underAttack: Under-attack mode, which switches on DDoS protection at a provider such as Cloudflare.

@@ -115,7 +115,7 @@ t.test('a nearly full quota is announced, and its rest is kept for other teams',
   t.same(await uploadKeeper.quotaNotices(), []);
   await upload(controller, 'cart', 'b'.repeat(25), bob);
   t.match(await uploadKeeper.quotaNotices(), [{ text: /Uploads use 85 B of 100 B/ }]);
-  t.match(await controller.parts.conditions(), [{ code: 'uploads-nearly-full' }]);
+  t.match(await controller.parts.statusNotices(), [{ code: 'uploads-nearly-full' }]);
   await t.rejects(upload(controller, 'cart', 'c'.repeat(10), bob), /your services would use 95 B/);
   await t.rejects(upload(controller, 'shop', 'c'.repeat(10)), /shop would use 70 B/);
   await t.resolves(upload(controller, 'site', 'c'.repeat(15)));

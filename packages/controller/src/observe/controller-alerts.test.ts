@@ -46,7 +46,7 @@ t.test('a failed backup and an expiring license reach a webhook, and are in the 
     trustedLicenseKeys: vendor.trust,
   });
   t.teardown(() => controller.stop());
-  const { backups, license, status, conditions } = controller.parts;
+  const { backups, license, status } = controller.parts;
   await license.install(await vendor.issue({ id: 'L-1', expiresAt: Date.now() + 5 * day }), admin);
   await t.rejects(backups.create('ann'));
 
@@ -54,7 +54,7 @@ t.test('a failed backup and an expiring license reach a webhook, and are in the 
     server.requests
       .flatMap(({ body }) => (body as { alerts: { code: string }[] }).alerts)
       .find((alert) => alert.code === code);
-  await until('both alerts', () => sent('backup-failed') && sent('license-expiring'));
+  await until('both alerts', () => sent('backup-failed') && sent('license-expiring'), 30_000);
   t.match(sent('backup-failed'), { text: /^The last backup failed/, actions: [{ command: 'shoal backup' }] });
   t.match(sent('license-expiring'), { subject: { name: 'L-1' }, actions: [{ code: 'install-license' }] });
   const { warnings } = await status.view();
@@ -64,7 +64,11 @@ t.test('a failed backup and an expiring license reach a webhook, and are in the 
   await rm(folder);
   await backups.create('ann');
   await license.install(await vendor.issue({ id: 'L-2' }), admin);
-  t.same(await conditions(), []);
+  const { notices, license: licensed } = await status.view();
+  t.same(
+    [...notices, ...licensed.warnings].map(({ code }) => code),
+    ['backup-key-not-saved'],
+  );
 });
 
 t.test("a license's end is sent once on each warning day, then repeated, and not as resolved", async (t) => {

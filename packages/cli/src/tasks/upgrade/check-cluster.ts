@@ -11,12 +11,13 @@ function absent(thrown: unknown): undefined {
 export async function checkCluster(client: ControllerClient): Promise<UpgradeStep[]> {
   const skipped = skippedRelease((await client.call('upgrade.get', {})).controller);
   if (skipped) return [skipped];
-  const [{ blueprints }, newest, { defaults }, { nodes }, { tokens }] = await Promise.all([
+  const [{ blueprints }, newest, { defaults }, { nodes }, { tokens }, alerts] = await Promise.all([
     client.call('blueprint.list', {}),
     client.call('revision.get', {}).catch(absent),
     client.call('setting.list-defaults', {}),
     client.call('network.get', {}),
     client.call('token.list', {}),
+    client.call('setting.get', { name: 'alerts' }),
   ]);
   const spec = newest ? await parseSpecAsync(newest.spec, `revision ${newest.number}`) : { services: {} };
   const definitions = new Map(Object.entries(spec.services));
@@ -28,11 +29,13 @@ export async function checkCluster(client: ControllerClient): Promise<UpgradeSte
         return definition ? { service, definition, blueprint, version } : [];
       }),
     );
+  const receivers = alerts.fixed['receivers'] ?? alerts.settings['receivers'];
   return clusterSteps({
     spec,
     builtin,
     missingDefaults: defaults.filter(({ state }) => state === 'off'),
     hasPrivateAddresses: nodes.some(({ privateAddress }) => privateAddress !== ''),
     hasJoinToken: tokens.some((token) => token.state === 'active' && token.for === undefined),
+    hasAlertReceivers: Array.isArray(receivers) && receivers.length > 0,
   });
 }

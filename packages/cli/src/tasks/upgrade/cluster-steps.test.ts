@@ -22,6 +22,7 @@ function stepsOf(services: Record<string, Params>, more: Partial<ClusterFacts> =
     missingDefaults: [],
     hasPrivateAddresses: false,
     hasJoinToken: false,
+    hasAlertReceivers: false,
     ...more,
   };
   return clusterSteps(facts).map(({ name, services, stops }) => `${name}${stops ? '!' : ''}: ${services}`);
@@ -65,6 +66,11 @@ t.test('whatever stops answering /healthz by itself gets a step', (t) => {
 
 t.test('a cluster that hosts can still join is told to update their packages', (t) => {
   t.same(stepsOf({}, { hasJoinToken: true }), ['new-hosts: ']);
+  t.end();
+});
+
+t.test('a cluster with receivers of alerts is told that they get more', (t) => {
+  t.same(stepsOf({}, { hasAlertReceivers: true }), ['more-alerts: ']);
   t.end();
 });
 

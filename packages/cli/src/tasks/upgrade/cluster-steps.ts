@@ -22,6 +22,7 @@ export interface ClusterFacts {
   readonly hasPrivateAddresses: boolean;
   /** A token is active with which nodes can join. */
   readonly hasJoinToken: boolean;
+  readonly hasAlertReceivers: boolean;
 }
 
 /** The only step for a controller of this version, if it is too old for an upgrade. */
@@ -78,12 +79,24 @@ const newHosts: UpgradeStep = {
   stops: false,
 };
 
+const moreAlerts: UpgradeStep = {
+  name: 'more-alerts',
+  services: [],
+  text: 'Receivers of alerts will get every problem and warning that shoal status shows. After the upgrade, set severity: critical on a receiver that wakes people',
+  stops: false,
+};
+
 /** The steps of an upgrade from the previous release that concern a cluster. Those that stop it come first. */
 export function clusterSteps(facts: ClusterFacts): UpgradeStep[] {
   const defaults = facts.missingDefaults.flatMap((missing) => {
     const text = defaultText(missing, facts);
     return text === undefined ? [] : { name: missing.name, services: [], text, stops: false };
   });
-  const steps = [...defaults, ...(facts.hasJoinToken ? [newHosts] : []), ...updateSteps(facts.builtin)];
+  const steps = [
+    ...defaults,
+    ...(facts.hasJoinToken ? [newHosts] : []),
+    ...(facts.hasAlertReceivers ? [moreAlerts] : []),
+    ...updateSteps(facts.builtin),
+  ];
   return steps.toSorted((a, b) => Number(b.stops) - Number(a.stops));
 }

@@ -9,6 +9,14 @@ import { type Column, Table } from '../../ui/table.js';
 import { TestReceivers } from './test-receivers.js';
 
 const token: SettingField = { path: 'token', label: 'Bearer token', kind: 'secret', hint: 'Optional.' };
+const severity: SettingField = {
+  path: 'severity',
+  label: 'Send',
+  options: [
+    ['', 'Problems and warnings'],
+    ['critical', 'Only problems'],
+  ],
+};
 const login: readonly SettingField[] = [
   { path: 'user', label: 'User', hint: 'Optional.' },
   { path: 'password', label: 'Password', kind: 'secret' },
@@ -29,6 +37,7 @@ const kinds: Readonly<
         hint: 'Of Slack, Mattermost, Teams, Google Chat, Discord, PagerDuty or your own program.',
       },
       token,
+      severity,
     ],
   },
   email: {
@@ -44,6 +53,7 @@ const kinds: Readonly<
       },
       { path: 'from', hasHost: true, label: 'From', hint: 'Default: the same address.' },
       ...login,
+      severity,
     ],
   },
   alertmanager: {
@@ -58,6 +68,7 @@ const kinds: Readonly<
       },
       token,
       ...login,
+      severity,
     ],
   },
 };

@@ -108,6 +108,7 @@ function pauseNotice(branch: string, { cause, by, at, revision }: GitPause): Dra
   const actions = [...patch, action('resume', 'Continue')];
   return {
     code: 'git-paused',
+    severity: cause === 'request' ? 'info' : 'warning',
     text: `Git branch ${branch} isn't followed, because ${why[cause]}`,
     at,
     actions,

@@ -54,7 +54,6 @@ export const uploads = feature({
   storeKeys: [uploadsPrefix, uploadKey],
   settings: uploadsSection,
   operations,
-  alertCodes: { 'uploads-nearly-full': 'warning' },
   open(deps: UploadKeeperDeps & DownloadCacheDeps) {
     const uploadKeeper = new UploadKeeper(deps);
     const uploads = new Uploads(deps);
@@ -67,7 +66,6 @@ export const uploads = feature({
       },
       notices: async () => [...(await uploadKeeper.notices()), ...(await uploadKeeper.quotaNotices())],
       scopedNotices: () => uploadKeeper.quotaNotices(),
-      conditions: () => uploadKeeper.conditions(),
     };
   },
   scoped: ({ uploads }) => ({ uploads }),

@@ -2,7 +2,6 @@ import { createNotice, isChecksum, type Logger, type Notice, SerialQueue, upload
 import { byController } from '../../base/callers/actor.js';
 import type { Roster } from '../../base/roster/roster.js';
 import { auditWrite } from '../../records/audit/audit.js';
-import { type Condition, conditionOf } from '../../records/feature/condition.js';
 import type { RevisionContent } from '../../records/manifests/manifests.js';
 import { uploadKey } from './catalog.js';
 import { quotaNotices } from './quota.js';
@@ -11,7 +10,6 @@ import type { UploadsDeps } from './uploads.js';
 const syncEveryMs = 60_000;
 /** Not at the start: after a restored backup, nodes must first report the revisions that it lacks. */
 const cleanEveryMs = 3_600_000;
-const measureEveryMs = 60_000;
 const keepUnfinishedMs = 24 * 3_600_000;
 
 export interface UploadKeeperDeps extends UploadsDeps {
@@ -26,7 +24,6 @@ export class UploadKeeper {
   readonly #deps: UploadKeeperDeps;
   readonly #jobs = new SerialQueue();
   readonly #stopping = new AbortController();
-  #measured: { readonly at: number; readonly notices: Notice[] } = { at: 0, notices: [] };
 
   constructor(deps: UploadKeeperDeps) {
     this.#deps = deps;
@@ -61,16 +58,8 @@ export class UploadKeeper {
   }
 
   async quotaNotices(): Promise<Notice[]> {
-    const { uploadReplicas, config, now } = this.#deps;
-    const notices = quotaNotices(await uploadReplicas.local.list(), config.uploads.maxBytes);
-    this.#measured = { at: now(), notices };
-    return notices;
-  }
-
-  /** Alerts ask too often to list the files each time. */
-  async conditions(): Promise<Condition<'uploads-nearly-full'>[]> {
-    if (Math.abs(this.#deps.now() - this.#measured.at) >= measureEveryMs) await this.quotaNotices();
-    return this.#measured.notices.map((notice) => conditionOf('uploads-nearly-full', notice));
+    const { uploadReplicas, config } = this.#deps;
+    return quotaNotices(await uploadReplicas.local.list(), config.uploads.maxBytes);
   }
 
   /** One for each service whose release the leader lacks. */

@@ -119,8 +119,8 @@ export class ClusterNetwork {
     };
   }
 
-  /** That services can't reach each other, which is an alert too. */
-  failure(): Notice | undefined {
+  /** That services can't reach each other. */
+  #failure(): Notice | undefined {
     const { phase } = this.#stored;
     if (phase === 'off' || phase === 'trial' || !this.#hasLasted) return undefined;
     const [first] = [...unfitNodes(this.#nodes), ...tunnelProblems(this.#nodes, this.#stored)];
@@ -129,7 +129,7 @@ export class ClusterNetwork {
   }
 
   async notices(): Promise<Notice[]> {
-    const failure = this.failure();
+    const failure = this.#failure();
     return [...(failure ? [failure] : this.#progressNotices()), ...(await this.#exposed())];
   }
 

@@ -1,5 +1,4 @@
 import type { NetworkOperations } from '@shoal/common';
-import { conditionOf } from '../../records/feature/condition.js';
 import { feature } from '../../records/feature/feature.js';
 import type { Rows } from '../../records/feature/rows.js';
 import { ClusterNetwork, type ClusterNetworkDeps, networkKey } from './cluster-network.js';
@@ -21,16 +20,9 @@ const operations: Rows<NetworkOperations, OperationDeps> = {
 export const network = feature({
   name: 'network',
   storeKeys: [networkKey],
-  alertCodes: { 'tunnel-failing': 'critical' },
   operations,
   open(deps: ClusterNetworkDeps) {
     const network = new ClusterNetwork(deps);
-    return {
-      parts: { network },
-      running: network,
-      notices: () => network.notices(),
-      conditions: () =>
-        [network.failure() ?? []].flat().map((notice) => conditionOf('tunnel-failing', notice)),
-    };
+    return { parts: { network }, running: network, notices: () => network.notices() };
   },
 });

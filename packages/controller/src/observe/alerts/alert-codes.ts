@@ -1,6 +1,6 @@
 import type { Condition } from '../../records/feature/condition.js';
 
-/** The alerts that are found in traffic, stats and nodes' reports. Other features declare their own. */
+/** The severities of the alerts that are found in traffic, stats and nodes' reports. Other features declare their own. */
 export const alertCodes = {
   'access-log-silent': 'warning',
   'backend-down': 'critical',

@@ -1,4 +1,11 @@
-import { type CertificateView, createLogger, noticeText } from '@shoal/common';
+import {
+  type CertificateView,
+  createLogger,
+  createNotice,
+  type Notice,
+  type NoticeCode,
+  noticeText,
+} from '@shoal/common';
 import { until } from '@shoal/common/testing/until';
 import t, { type Test } from 'tap';
 import { MemoryStore } from '../../base/store/memory-store.js';
@@ -24,6 +31,7 @@ function createWorld() {
     p95: 0.1,
     nodes: [nodeNamed('web1'), nodeNamed('web2')],
     certificates: [] as CertificateView[],
+    notices: [] as Notice[],
     messages: [] as AlertMessage[],
     events: [] as AlertEvent[],
     isReceiverUp: true,
@@ -34,13 +42,14 @@ function createWorld() {
   };
   const times = { startedAt: begin - 120_000, endedAt: begin - 60_000 };
   const nodes = rollout.nodes.map((node) => ({ ...node, ...times, node: 'web2' }));
-  const start = async (t: Test): Promise<Alerts> => {
+  const start = async (t: Test, severity?: 'critical'): Promise<Alerts> => {
     const alerts = new Alerts({
       alertCodes,
       settings: readAlertSettings(alertDefaults),
       receivers: [
         {
           name: 'webhook a.example',
+          severity,
           send: async (message) => {
             if (!world.isReceiverUp) throw new Error('the server answered 503');
             world.messages.push(message);
@@ -65,6 +74,7 @@ function createWorld() {
       },
       stats: { latest: () => [] },
       conditions: async () => certificateProblems(world.certificates, world.now),
+      statusNotices: async () => world.notices,
       nodes: { views: () => world.nodes },
       rollouts: { list: async () => [...world.newerRollouts, { ...rollout, nodes }] },
       store: world.store,
@@ -256,3 +266,83 @@ t.test(
     t.strictSame(alerts.notices(), []);
   },
 );
+
+const hour = 3_600_000;
+
+function noticeAbout(code: NoticeCode, severity: Notice['severity'], node?: string): Notice {
+  const subject = { kind: node === undefined ? 'controller' : 'node', name: node ?? '' } as const;
+  return createNotice({ code, severity, subject, text: code });
+}
+
+/** Returns a function that lets time pass with these notices in the status, and returns what was sent meanwhile. */
+async function withNotices(t: Test, severity?: 'critical') {
+  const { world, start, checked } = createWorld();
+  const alerts = await start(t, severity);
+  const after = async (ms: number, notices = world.notices): Promise<string[]> => {
+    world.notices = notices;
+    await checked();
+    world.now += ms;
+    await checked();
+    return world.messages
+      .splice(0)
+      .flatMap((message) => message.alerts)
+      .map(({ text, endedAt }) => (endedAt === null ? text : `resolved ${text}`));
+  };
+  return { after, alerts, world };
+}
+
+t.test(
+  'problems and warnings of the status are sent whatever their code, and information is not',
+  async (t) => {
+    const { after, alerts } = await withNotices(t);
+    const notices = [
+      noticeAbout('audit-damaged', 'critical'),
+      noticeAbout('ca-expiring', 'warning'),
+      noticeAbout('controller-offline', 'warning'),
+      noticeAbout('changes-pending', 'info'),
+    ];
+    t.same(await after(30_000, notices), ['audit-damaged', 'ca-expiring', 'controller-offline']);
+    t.same(alerts.notices(), [], 'the status has them already');
+    t.same(await after(hour), ['audit-damaged'], 'a problem is repeated every hour');
+    t.same(await after(23 * hour), ['audit-damaged', 'ca-expiring', 'controller-offline']);
+    t.same(await after(60_000, notices.slice(1)), ['resolved audit-damaged']);
+  },
+);
+
+t.test('a warning that becomes a problem is sent again at once, and not as resolved', async (t) => {
+  const { after } = await withNotices(t);
+  t.same(await after(30_000, [noticeAbout('disk-nearly-full', 'warning')]), ['disk-nearly-full']);
+  t.same(await after(120_000, [noticeAbout('disk-full', 'critical')]), ['disk-full']);
+});
+
+t.test('a receiver for problems gets no warning, but the end of each problem', async (t) => {
+  const { after } = await withNotices(t, 'critical');
+  const warning = noticeAbout('disk-nearly-full', 'warning');
+  t.same(await after(30_000, [warning]), []);
+  t.same(await after(0, [noticeAbout('disk-full', 'critical')]), ['disk-full']);
+  t.same(await after(1000, [warning]), []);
+  t.same(await after(60_000, []), ['resolved disk-nearly-full']);
+});
+
+t.test('nothing is resolved because its check has failed', async (t) => {
+  const { after } = await withNotices(t);
+  await after(30_000, [noticeAbout('ca-expiring', 'warning')]);
+  t.same(await after(120_000, [noticeAbout('check-failed', 'warning')]), ['check-failed']);
+});
+
+t.test('two notices about one subject are one alert with both texts', async (t) => {
+  const { after } = await withNotices(t);
+  const notices = ['a', 'b'].map((text) => ({ ...noticeAbout('export-failing', 'warning'), text }));
+  t.same(await after(30_000, notices), ['a. b']);
+});
+
+t.test('a warning on 5,000 nodes leaves room for other alerts', async (t) => {
+  const { after, world } = await withNotices(t);
+  const drifted = Array.from({ length: 5000 }, (_, at) => noticeAbout('node-drifted', 'warning', `n${at}`));
+  t.equal((await after(30_000, drifted)).length, 10);
+  world.rows = failing;
+  t.match(await after(30_000, [...drifted, noticeAbout('ca-expiring', 'warning')]), [
+    /requests fail/,
+    'ca-expiring',
+  ]);
+});

@@ -30,6 +30,7 @@ import type { Message } from './delivery/next-message.js';
 import { Notifier } from './delivery/notifier.js';
 import type { AlertMessage, Receiver } from './delivery/receiver.js';
 import type { Facts } from './facts.js';
+import { mergeConditions, nextNoticeConditions } from './grave-notices.js';
 import { receiverNotice } from './receiver-notice.js';
 import { recentRevision } from './recent-revision.js';
 import type { AlertSettings } from './settings.js';
@@ -42,6 +43,8 @@ const periodsMs = [10_000, 30_000];
 /** The period in which slow nodes and backends are found, ms. */
 const latencyMs = 30_000;
 const defaultIntervalMs = 2_000;
+/** The status costs more than a check, and its notices change slowly. */
+const checksPerStatus = 5;
 /** Newest rollouts that are considered as the cause of an alert. */
 const recentRollouts = 5;
 const switchoverSymptoms: readonly Alert['code'][] = [
@@ -65,6 +68,8 @@ export interface AlertsDeps {
   readonly alertCodes: AlertCodes;
   /** What the features find wrong. */
   readonly conditions: () => Promise<readonly Condition[]>;
+  /** The notices of the status, without those of alerts. */
+  readonly statusNotices: () => Promise<readonly Notice[]>;
   /** What load balancers did with this traffic. Default: there are none. */
   readonly balancing?: (traffic: readonly RecentTraffic[]) => Promise<Balancing | undefined>;
   readonly rollouts: Pick<Rollouts, 'list'> & Partial<Pick<Rollouts, 'current'>>;
@@ -80,7 +85,7 @@ export interface AlertsDeps {
   readonly intervalMs?: number;
 }
 
-/** Finds alerts in the latest measurements, and sends them to the receivers. */
+/** Finds alerts in the latest measurements and in the notices of the status, and sends them to the receivers. */
 export class Alerts {
   #deps: AlertsDeps;
   #trends: Trends;
@@ -88,6 +93,8 @@ export class Alerts {
   #notifiers: readonly Notifier[] = [];
   #alerts: readonly Alert[] = [];
   #checkedAt = 0;
+  #checks = 0;
+  #ofNotices: readonly Condition[] = [];
   #backendServices: ReadonlyMap<string, string> = new Map();
   #logs: { readonly at: number; readonly quiet: readonly QuietLog[] } = { at: 0, quiet: [] };
   #timer: ReturnType<typeof setInterval> | undefined;
@@ -148,8 +155,11 @@ export class Alerts {
       );
   }
 
-  /** Current alerts, critical ones first, and receivers that fail. `isShown`: which alerts; default: all. */
-  notices(isShown: (alert: Alert) => boolean = () => true): readonly Notice[] {
+  /**
+   * Current alerts, critical ones first, and receivers that fail.
+   * @param isShown which alerts. Default: those that weren't made from a notice, which its feature shows.
+   */
+  notices(isShown = (alert: Alert): boolean => alert.notice === undefined): readonly Notice[] {
     const shown = this.#alerts
       .filter((alert) => isActive(alert) && !alert.isConsequence && isShown(alert))
       .filter((alert) => isCurrent(alert, this.#checkedAt))
@@ -197,8 +207,9 @@ export class Alerts {
     const { settings, logger } = this.#deps;
     try {
       const found = await this.#deps.conditions();
+      if (this.#checks++ % checksPerStatus === 0) await this.#readStatus();
       const facts = this.#measure();
-      const conditions = [
+      const measured = [
         ...found,
         ...(this.#deps.rollouts.current ?? []).flatMap((one, _, all) =>
           badChange(one, facts.now, one === all.at(-1)),
@@ -206,6 +217,7 @@ export class Alerts {
         ...allConditions(facts, settings, this.#alerts.filter(isActive)),
         ...silentLogs(await this.#quietLogs(facts)),
       ];
+      const conditions = mergeConditions(measured, this.#ofNotices);
       const before = this.#alerts;
       const after = trackAlerts(before, conditions, { now: facts.now, afterMs: settings.afterMs });
       this.#alerts = await Promise.all(
@@ -213,11 +225,23 @@ export class Alerts {
       );
       this.#checkedAt = facts.now;
       this.#record(before);
-      for (const notifier of this.#notifiers) notifier.deliver(this.#alerts);
+      for (const notifier of this.#notifiers) notifier.deliver(this.#alertsFor(notifier));
       this.#save();
     } catch (thrown) {
       logger.error({ err: thrown }, 'alerts not checked');
     }
+  }
+
+  async #readStatus(): Promise<void> {
+    this.#ofNotices = nextNoticeConditions(this.#ofNotices, await this.#deps.statusNotices());
+  }
+
+  /** An alert that a receiver knows stays with it until it is resolved, even if it has become a warning. */
+  #alertsFor({ isOnlyCritical, told }: Notifier): readonly Alert[] {
+    if (!isOnlyCritical) return this.#alerts;
+    return this.#alerts.filter(
+      (alert) => idOf(alert) in told || alertNotice(alert, this.#deps.alertCodes).severity === 'critical',
+    );
   }
 
   #measure(): Facts {

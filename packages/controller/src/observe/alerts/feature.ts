@@ -62,7 +62,7 @@ export const alerts = feature({
         const help = 'Active alerts by code, and by node, service or certificate.';
         addSeries(registry, 'shoal_alerts', help, ['code', 'severity', 'kind', 'name'], () =>
           alerts
-            .notices()
+            .notices(() => true)
             .map(({ code, severity, subject: { kind, name } }) => [{ code, severity, kind, name }, 1]),
         );
       },

@@ -27,7 +27,12 @@ interface Webhook {
 }
 
 /** Where alerts are sent. Secrets are in files, which are read for each message. */
-export type ReceiverSettings =
+export type ReceiverSettings = Destination & {
+  /** The lowest severity that it gets. Default: `warning`. */
+  readonly severity?: 'warning' | 'critical';
+};
+
+type Destination =
   | (Webhook & { readonly url: string })
   /** `urlFile`: contains the address, if that is secret. */
   | (Webhook & { readonly urlFile: string })
@@ -70,7 +75,7 @@ export interface AlertSettings {
   readonly receivers: readonly ReceiverSettings[];
 }
 
-interface ReceiverFile {
+interface ReceiverFile extends Pick<ReceiverSettings, 'severity'> {
   readonly webhook?: string;
   readonly webhookFile?: string;
   readonly format?: WebhookFormat;
@@ -123,6 +128,7 @@ const receiver = {
     helo: { type: 'string', pattern: '^[A-Za-z0-9.-]+$', expected: 'a host name' },
     user: { type: 'string', minLength: 1 },
     passwordFile: path,
+    severity: { enum: ['warning', 'critical'] },
   },
   expected: 'exactly one of webhook, webhookFile, alertmanager and email',
   oneOf: ['webhook', 'webhookFile', 'alertmanager', 'email'].map((key) => ({ required: [key] })),
@@ -186,11 +192,14 @@ export function readAlertSettings(file: AlertsFile): AlertSettings {
     afterMs: parseDuration(after),
     repeatMs,
     latencyFloorMs: parseDuration(latencyFloor),
-    receivers: receivers.map((receiver, index) => receiverOf(receiver, `alerts.receivers[${index}]`)),
+    receivers: receivers.map((receiver, index) => ({
+      ...destinationOf(receiver, `alerts.receivers[${index}]`),
+      ...(receiver.severity && { severity: receiver.severity }),
+    })),
   };
 }
 
-function receiverOf(file: ReceiverFile, where: string): ReceiverSettings {
+function destinationOf(file: ReceiverFile, where: string): Destination {
   const { webhook, webhookFile, alertmanager, tokenFile, email, smtp = '', from, user, passwordFile } = file;
   const token = tokenFile === undefined ? {} : { tokenFile };
   const login = user === undefined || passwordFile === undefined ? {} : { login: { user, passwordFile } };

@@ -29,7 +29,7 @@ function eventOf(alert: Alert, codes: AlertCodes): AlertEvent {
   };
 }
 
-/** The timeline has events of its own about nodes, under-attack mode, backups and licenses. */
+/** The timeline has events of its own about nodes, rollouts, under-attack mode, backups and licenses. */
 const recordedElsewhere: readonly string[] = [
   'node-down',
   'node-unhealthy',
@@ -37,6 +37,10 @@ const recordedElsewhere: readonly string[] = [
   'backup-failed',
   'license-expiring',
   'license-refused',
+  'change-rejected',
+  'node-failed',
+  'revision-restored',
+  'rollout-failed',
 ];
 
 /** What happened between two states. Alerts that another one explains are left out. */
@@ -45,12 +49,15 @@ export function alertEvents(
   after: readonly Alert[],
   codes: AlertCodes,
 ): readonly AlertEvent[] {
-  const wasActive = new Map(before.map((alert) => [idOf(alert), isActive(alert)]));
+  // Many notices come and go with everyday work, so only those that have lasted are recorded.
+  const counts = (alert: Alert): boolean => alert.notice === undefined || alert.isDue;
+  const wasActive = new Map(before.filter(counts).map((alert) => [idOf(alert), isActive(alert)]));
   const thresholds = new Map(before.map((alert) => [idOf(alert), alert.expiry?.days]));
   const isNew = (alert: Alert) =>
     isActive(alert) && (!wasActive.has(idOf(alert)) || thresholds.get(idOf(alert)) !== alert.expiry?.days);
   const isOver = (alert: Alert) => !isActive(alert) && wasActive.get(idOf(alert)) === true;
   return after
+    .filter(counts)
     .filter(
       (alert) =>
         !alert.isConsequence && !recordedElsewhere.includes(alert.code) && (isNew(alert) || isOver(alert)),

@@ -39,8 +39,10 @@ const holdMs = 60_000;
 const longestHoldMs = 30 * 60_000;
 /** Ended alerts are kept for this long, ms: for receivers that were offline, and to recognize them. */
 const keepEndedMs = 3_600_000;
-/** Most alerts at once. The others begin when some of these end. */
+/** Most measured alerts at once. The others begin when some of these end. */
 const maxAlerts = 500;
+/** Of those that are made from notices, with one code. A warning on each of 5,000 nodes must leave room for others. */
+const maxPerNoticeCode = 10;
 
 /** Identifies an alert. The next one about the same condition has another identity. */
 export function idOf(alert: Alert): string {
@@ -89,6 +91,21 @@ function rested(alert: Alert, now: number): Alert {
   return now - alert.seenAt >= wait ? { ...alert, endedAt: now } : alert;
 }
 
+/** Those of the new conditions for which there is room. */
+function admitted<Found extends { readonly condition: Condition }>(
+  found: readonly Found[],
+  alerts: readonly Alert[],
+): Found[] {
+  const counts = new Map<string, number>();
+  const count = (condition: Condition): boolean => {
+    const [kind, limit] = condition.notice ? [condition.code, maxPerNoticeCode] : ['', maxAlerts];
+    counts.set(kind, (counts.get(kind) ?? 0) + 1);
+    return (counts.get(kind) ?? 0) <= limit;
+  };
+  for (const alert of alerts) if (alert.notice === undefined || isActive(alert)) count(alert);
+  return found.filter(({ condition }) => count(condition));
+}
+
 /**
  * The alerts after a measurement. An alert begins at once, and ends when its condition hasn't held for a
  * while.
@@ -113,10 +130,12 @@ export function trackAlerts(
       return found === undefined ? rested(alert, now) : updated(alert, found, now, afterMs);
     });
   const active = new Set(kept.filter(isActive).map(keyOf));
-  const beginning = [...present]
-    .filter(([key]) => !active.has(key))
-    .slice(0, Math.max(0, maxAlerts - kept.length));
-  const begun = beginning.map(([key, { condition, isConsequence }]): Alert => {
+  const beginning = admitted(
+    [...present.values()].filter(({ condition }) => !active.has(keyOf(condition))),
+    kept,
+  );
+  const begun = beginning.map(({ condition, isConsequence }): Alert => {
+    const key = keyOf(condition);
     const before = kept.findLast((alert) => keyOf(alert) === key);
     return {
       ...condition,

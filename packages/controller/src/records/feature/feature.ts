@@ -24,11 +24,11 @@ export interface OpenedFeature<Modules, Code extends string = string> {
   readonly running?: Lifecycle;
   /** Started once both ports serve, and stopped before they close. */
   readonly serving?: Lifecycle | undefined;
-  /** What needs attention, for callers without a scope. `nodes`: those that the caller sees. */
+  /** What needs attention, for callers without a scope. All but `info` is also sent as an alert. `nodes`: those that the caller sees. */
   readonly notices?: (nodes: readonly NodeView[]) => Notices;
   /** The same for callers with a scope. Default: none. */
   readonly scopedNotices?: (nodes: readonly NodeView[]) => Notices;
-  /** What is wrong now. Alerts are made from it every two seconds. */
+  /** Measured problems that need more than a notice. Alerts are made from them every two seconds. */
   readonly conditions?: () => readonly Condition<Code>[] | Promise<readonly Condition<Code>[]>;
   /** Adds HTTP routes that aren't operations. They need no session, so they must check their callers themselves. */
   readonly routes?: (app: FastifyInstance) => void | Promise<void>;

@@ -1,32 +1,16 @@
-import type { BackupOperations, Notice } from '@shoal/common';
+import type { BackupOperations } from '@shoal/common';
 import type { Registry } from 'prom-client';
 import { addGauge } from '../../base/metrics/metric-kinds.js';
-import type { Nodes } from '../../fleet/nodes/nodes.js';
-import type { StatStorage } from '../../observe/telemetry/storage.js';
-import { conditionOf } from '../../records/feature/condition.js';
 import { feature } from '../../records/feature/feature.js';
 import type { Rows } from '../../records/feature/rows.js';
 import type { FollowSettings } from '../../records/settings/feature.js';
 import { type BackupDeps, Backups } from './backups.js';
-import { dataBackupNotices, dataBackups } from './data-backups.js';
 import { followOffSite, type OffSiteDeps } from './off-site.js';
 import { backupSection, resolveFolder } from './settings.js';
 import { backupsKey } from './write-data.js';
 
-const alertCodes = {
-  'backup-failed': 'warning',
-  'backup-overdue': 'warning',
-  'backups-paused': 'warning',
-  'data-backup-late': 'warning',
-  'data-backup-failed': 'warning',
-} as const;
-/** Alerts ask more often than the nodes report. */
-const judgeEveryMs = 10_000;
-
 interface Deps extends BackupDeps, OffSiteDeps {
   readonly followSettings: FollowSettings;
-  readonly nodes: Pick<Nodes, 'views'>;
-  readonly stats: Pick<StatStorage, 'latest'>;
 }
 
 export interface OperationDeps {
@@ -70,10 +54,6 @@ const operations: Rows<BackupOperations, OperationDeps> = {
   },
 };
 
-function isAlert({ code }: Notice): boolean {
-  return code in alertCodes;
-}
-
 /** Adds the time of the last good backup, and whether scheduled backups work. */
 function addBackupMetrics(registry: Registry, backups: Backups): void {
   addGauge(
@@ -83,26 +63,12 @@ function addBackupMetrics(registry: Registry, backups: Backups): void {
     () => (backups.view().lastGoodAt ?? 0) / 1000,
   );
   addGauge(registry, 'shoal_backup_failing', '1 while scheduled backups fail or are overdue.', () =>
-    Number(backups.notices().some(isAlert)),
+    Number(backups.notices().some(({ code }) => code !== 'backup-key-not-saved')),
   );
-}
-
-/** Returns a function that finds what the status reports about the backups of services. */
-function serviceNotices({ rollouts, manifests, nodes, stats, now }: Deps): () => Promise<Notice[]> {
-  let last: { readonly at: number; readonly notices: Notice[] } = { at: 0, notices: [] };
-  return async () => {
-    const [at, { active }] = [now(), rollouts.head];
-    if (active > 0 && Math.abs(at - last.at) >= judgeEveryMs) {
-      const found = dataBackups(await manifests.content(active), nodes.views(), stats.latest(), at);
-      last = { at, notices: dataBackupNotices(found, at) };
-    }
-    return last.notices;
-  };
 }
 
 export const backups = feature({
   name: 'backups',
-  alertCodes,
   storeKeys: [backupsKey],
   settings: backupSection,
   operations,
@@ -118,18 +84,10 @@ export const backups = feature({
       config: { ...deps.config, ...stored },
       findOffSite: followOffSite(deps),
     });
-    const ofServices = serviceNotices(deps);
     return {
       parts: { backups },
       running: backups,
       notices: () => backups.notices(),
-      conditions: async () => [
-        ...backups
-          .notices()
-          .filter(isAlert)
-          .map((notice) => conditionOf('backup-failed', notice)),
-        ...(await ofServices()).filter(isAlert).map((notice) => conditionOf('data-backup-late', notice)),
-      ],
       metrics: (registry) => addBackupMetrics(registry, backups),
     };
   },

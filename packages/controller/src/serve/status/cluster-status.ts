@@ -137,6 +137,16 @@ export class ClusterStatus {
     return { ...view, causes: causes.notices, notices: marked, warnings };
   }
 
+  /** All notices, also the license's, without those that alerts show. Alerts are made from them. */
+  async noticesForAlerts(): Promise<Notice[]> {
+    const { notices, license } = await new ClusterStatus({
+      ...this.#deps,
+      alerts: { notices: () => this.#deps.alerts.notices(() => false) },
+      causes: async () => ({ notices: [], explains: () => false }),
+    }).view();
+    return [...license.warnings.map(({ message: _, ...notice }) => notice), ...notices];
+  }
+
   /** Those that belong to no feature; undefined on standby. */
   #notices(
     views: readonly NodeView[],
@@ -151,9 +161,7 @@ export class ClusterStatus {
       ({ services = [] }) => services.length === 0 || services.some(hasService),
     );
     // The Git source has notices of its own, with more actions.
-    const active = alerts
-      .notices(({ notice }) => notice === undefined)
-      .filter(({ code }) => code !== 'git-blocked');
+    const active = alerts.notices().filter(({ code }) => code !== 'git-blocked');
     return [
       ...this.#deps.holds.notices(),
       ...takeoverNotices(controller),

@@ -95,6 +95,8 @@ function reachDraft(node: NodeView): Draft[] {
     return [
       {
         code: status === 'down' ? 'node-down' : 'node-unreachable',
+        // A drained node is expected to stop.
+        severity: node.drainAsked.includes('*') ? 'info' : 'warning',
         text,
         at: lastSeenAt,
         actions: [show(node)],

@@ -200,7 +200,7 @@ export class Services {
       .flat()
       .filter(({ caller }) => scopeListHas(scope?.scope.services, caller));
     const known = {
-      alerts: alerts.notices(),
+      alerts: alerts.notices(({ code, notice }) => notice === undefined || code === 'data-backup-late'),
       blueprints,
       nodes,
       traffic,

@@ -24,7 +24,7 @@ export function createReceivers(
 ): Receiver[] {
   const names = new Map<string, number>();
   return settings.map((one) => {
-    const receiver = createReceiver(one, now, proxy);
+    const receiver = { ...createReceiver(one, now, proxy), severity: one.severity };
     const number = (names.get(receiver.name) ?? 0) + 1;
     names.set(receiver.name, number);
     return number === 1 ? receiver : { ...receiver, name: `${receiver.name} (${number})` };

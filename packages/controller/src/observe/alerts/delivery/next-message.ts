@@ -8,6 +8,8 @@ export interface NotifiedState {
   readonly isResolved: boolean;
   /** The threshold that an expiring certificate or license had reached. */
   readonly days?: number;
+  /** It was a standing warning then, so it is news if it becomes worse. */
+  readonly isStanding?: boolean;
 }
 
 /** What a receiver was told, by the alerts' identities. */
@@ -22,11 +24,21 @@ export interface Message {
 /** Alerts that are due this soon are added to a message that is due now, ms. */
 const togetherMs = 10_000;
 
+const dayMs = 86_400_000;
+
+/**
+ * A warning of the status, such as a missing backup, can last for weeks and is no emergency. The notice of a failed
+ * rollout stays until the next change, even if the rollback has ended all harm.
+ */
+function isStanding({ notice }: Alert): boolean {
+  return notice?.severity === 'warning' || notice?.subject.kind === 'rollout';
+}
+
 interface Limits {
   readonly now: number;
   readonly afterMs: number;
   readonly repeatMs: number;
-  /** Also repeat early warnings about an expiry, which last for weeks. Default: once for each threshold. */
+  /** Repeat all alerts alike. Default: standing warnings once a day, and those of an expiry once for each threshold. */
   readonly repeatsAll?: boolean;
 }
 
@@ -42,8 +54,10 @@ export function nextMessage(
     const before = told[idOf(alert)];
     const days = alert.expiry?.days;
     if (before === undefined || before.days !== days) return alert.isDue;
+    if (before.isStanding && !isStanding(alert)) return true;
+    const pauseMs = isStanding(alert) && !repeatsAll ? Math.max(repeatMs, dayMs) : repeatMs;
     const isRepeated = repeatsAll || days === undefined || isCriticalExpiry(alert);
-    return alert.isDue && isRepeated && now - before.at >= repeatMs;
+    return alert.isDue && isRepeated && now - before.at >= pauseMs;
   });
   const resolved = alerts.filter((alert) => {
     if (isActive(alert)) return false;
@@ -70,7 +84,12 @@ export function notifiedAfter(
     ...Object.entries(told).filter(([id]) => known.has(id)),
     ...active.map((alert) => [
       idOf(alert),
-      { at: now, isResolved: false, ...(alert.expiry && { days: alert.expiry.days }) },
+      {
+        at: now,
+        isResolved: false,
+        ...(alert.expiry && { days: alert.expiry.days }),
+        ...(isStanding(alert) && { isStanding: true }),
+      },
     ]),
     ...resolved.map((alert) => [idOf(alert), { at: now, isResolved: true }]),
   ]);

@@ -50,6 +50,10 @@ export class Notifier {
     return this.#deps.receiver.name;
   }
 
+  get isOnlyCritical(): boolean {
+    return this.#deps.receiver.severity === 'critical';
+  }
+
   get told(): NotifiedAlerts {
     return this.#told;
   }

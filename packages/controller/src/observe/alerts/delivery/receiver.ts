@@ -21,6 +21,8 @@ export interface AlertMessage {
 export interface Receiver {
   /** Names it in notices and logs. Contains nothing secret. */
   readonly name: string;
+  /** The lowest severity that it gets. Default: `warning`. */
+  readonly severity?: 'warning' | 'critical' | undefined;
   /** Send active alerts again after this time instead of the configured one, ms. */
   readonly repeatMs?: number;
   /** Rejects if the message wasn't accepted. Ends soon after `signal` aborts. */
