@@ -227,6 +227,12 @@ Nodes:
     shows: ["The disk of … is read-only. Changes fail"]
     means: The file system of Shoal's data directory, or of `/etc` on a node, is read-only. A disk error is the usual cause.
     remedy: Find the error with `journalctl -k`, and [repair the file system](docs/guides/full-disk.md#a-read-only-disk).
+  mount-hung:
+    shows: ["Node … gets no answer from the server of …"]
+    means: >-
+      A service uses a path on a network mount, such as NFS, whose server hasn't answered for 15 seconds. Running processes
+      are left alone. Changes and restarts of that service are refused on this node, and other services aren't affected.
+    remedy: Start the server, or repair the network to it. If it is lost, run `umount --lazy PATH` on the node, or remove the path from the spec.
   memory-nearly-full:
     shows: ["Node … uses … of its memory"]
     means: At least 95% of the memory is in use (`alerts.memoryUsed`). When it runs out, the kernel kills processes.

@@ -1,5 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import { type Hello, type NodeReport, ShutdownStack, version } from '@shoal/common';
+import { networkMounts } from '../host/network-mounts.js';
 import { memberAnswer } from '../membership/ask-member.js';
 import { KeyChanges } from '../membership/key-changes.js';
 import { Presence } from '../membership/presence.js';
@@ -78,6 +79,7 @@ export class Connection {
       changed: () => this.link.reportChanged(),
     });
     options.telemetry.backlog.onWarningsChanged = () => this.link.reportChanged();
+    networkMounts.onChanged = () => this.link.reportChanged();
     options.telemetry.sandbox.onChanged = () => this.link.reportChanged();
     this.#maintenance = new HostMaintenance(options, this.link);
     this.#shippers = createShippers(this.link, telemetry.spools, logger);

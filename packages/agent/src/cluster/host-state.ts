@@ -1,5 +1,6 @@
 import { diskSpace, isReadOnly, type NodeReport } from '@shoal/common';
 import { dataFile } from '../host/data-files.js';
+import { networkMounts } from '../host/network-mounts.js';
 import type { ClusterOptions } from './options.js';
 
 /** Measures clock, disk and UDP for a report to the controller. */
@@ -18,6 +19,7 @@ export function hostState({
     ...diskSpace(dataDir),
     ...(supervisor === 'systemd' && isReadOnly('/etc') && { readOnly: '/etc' }),
     ...(isReadOnly(dataFile(dataDir, 'identity')) && { readOnly: dataDir }),
+    hungMounts: networkMounts.hung,
     tcpOnly: [...(membership.stats()?.tcpOnly ?? [])],
     naming: { chosenAddress: identity.current?.chosenAddress ?? '', ...hostNames.report() },
     nodeList: membership.pool.nodeList.digest,

@@ -82,7 +82,7 @@ export const runCommand: RunCommand = (command, options) =>
       });
       return splitter;
     });
-    const ending = limit(child, options);
+    const ending = limit(child, options, () => finish({ code: null, signal: 'SIGKILL', missing: false }));
     const finish = (result: Pick<CommandResult, 'code' | 'signal' | 'missing'>) => {
       ending.cancel();
       for (const splitter of splitters) {
@@ -143,12 +143,17 @@ interface Ending {
   timedOut(): boolean;
 }
 
-function limit(child: ChildProcess, options: CommandOptions): Ending {
+/** `abandon` is called for a process that outlasts SIGKILL, as one does while it waits for a disk that hangs. */
+function limit(child: ChildProcess, options: CommandOptions, abandon: () => void): Ending {
   let timedOut = false;
   let killTimer: NodeJS.Timeout | undefined;
   const end = () => {
+    if (killTimer !== undefined) return;
     killGroup(child.pid, 'SIGTERM');
-    killTimer = setTimeout(() => killGroup(child.pid, 'SIGKILL'), killDelayMs);
+    killTimer = setTimeout(() => {
+      killGroup(child.pid, 'SIGKILL');
+      killTimer = setTimeout(abandon, killDelayMs);
+    }, killDelayMs);
   };
   const timer = new LongTimer(() => {
     timedOut = true;

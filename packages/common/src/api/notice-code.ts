@@ -101,6 +101,7 @@ export type NoticeCode =
   | 'maintenance-in-progress'
   | 'maintenance-page-on'
   | 'memory-nearly-full'
+  | 'mount-hung'
   | 'network-failing'
   | 'node-certificate-expired'
   | 'node-cloned'

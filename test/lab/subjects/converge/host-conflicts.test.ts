@@ -2,19 +2,23 @@ import type { NodeView } from '@shoal/common';
 import t from 'tap';
 import { type Cluster, createCluster } from '../../cluster/cluster.js';
 import type { Host } from '../../machine/host.js';
+import { networkFolder } from '../../machine/network-folder.js';
 
-// Hosts with existing problems: a port or apt is in use, nginx crashes.
+// Hosts with existing problems: a port or apt is in use, nginx crashes, a mount hangs.
+
+const nfs = await networkFolder();
 
 let cluster: Cluster;
 let node: Host;
 let fresh: Host;
 
 t.before(async () => {
-  cluster = await createCluster({ nodes: ['node1', 'node2'] });
+  cluster = await createCluster({ nodes: ['node1', 'node2'], shared: { '/mnt/media': nfs.path } });
   [node, fresh] = cluster.nodes as [Host, Host];
 });
 
 t.teardown(async () => {
+  nfs.resume();
   if (!t.passing()) t.comment(await cluster?.journals());
   await cluster?.destroy();
 });
@@ -156,4 +160,39 @@ process: { unit: tool.service, command: ["true"] }
   t.match(failed?.failure, { step: 'fail', undone: true, output: `socat\t${offered}` });
   t.equal(await version(), `${offered}~old`);
   t.equal((await fresh.exec('socat -V')).code, 0);
+});
+
+t.test('a mount that hangs is named, and holds up neither later changes nor other services', async (t) => {
+  const app = (port: number, answer: string, writablePaths: readonly string[] = []) => {
+    const server = `require('node:http').createServer((_, response) => response.end('${answer}')).listen(${port})`;
+    const params = { command: ['/usr/lib/shoal/node', '-e', server], port, writablePaths };
+    return { blueprint: 'app', nodes: ['node2'], params };
+  };
+  const apply = async (notes: object, blog: object) => {
+    const wanted = { cluster: 'shoal', rollout: { gate: { observe: '0s' } }, services: { notes, blog } };
+    const { code, stdout, stderr } = await cluster.apply(JSON.stringify(wanted), 'mounts', { check: false });
+    return `${code}: ${stdout}${stderr}`;
+  };
+  const answer = async (port: number) => (await cluster.lab.fetch(`http://${fresh.address}:${port}/`)).body;
+  const notes = (version: string) => app(7000, version, ['/mnt/media']);
+  const status = async () => (await cluster.shoal(['status'], { check: false })).stdout;
+  const isNamed = async () => (await status()).includes('server of /mnt/media');
+  t.match(await apply(notes('1'), app(7001, '1')), /^0: /);
+
+  nfs.hang();
+  for (const version of ['2', '3']) {
+    const begun = performance.now();
+    const refused = await apply(notes(version), app(7001, '1'));
+    t.comment(`after ${((performance.now() - begun) / 1000).toFixed(1)} s: ${refused}`);
+    t.match(refused, /^7: .*the mount \/mnt\/media doesn't answer/s);
+  }
+  await cluster.lab.waitFor(isNamed, { what: 'the status to name the mount' });
+  t.comment(await status());
+  t.match(await apply(notes('1'), app(7001, '2')), /^0: /);
+  t.same([await answer(7000), await answer(7001)], ['1', '2']);
+
+  nfs.resume();
+  await cluster.lab.waitFor(async () => !(await isNamed()), { what: 'the notice to end' });
+  t.match(await apply(notes('4'), app(7001, '2')), /^0: /);
+  t.equal(await answer(7000), '4');
 });

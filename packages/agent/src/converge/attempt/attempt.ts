@@ -1,5 +1,7 @@
 import type { ServiceEvidence__Output } from '@shoal/common';
+import { networkMounts } from '../../host/network-mounts.js';
 import { throwIfStopped } from '../context/signals.js';
+import { usedPaths } from '../files/used-paths.js';
 import type { RenderedService } from '../model/rendered.js';
 import { isInForce } from '../model/state.js';
 import type { Rendering } from '../render/host-rendering.js';
@@ -8,8 +10,10 @@ import type { AttemptContext } from './attempt-context.js';
 import { serviceInForce } from './new-state.js';
 import { noteOldAnswers } from './rehearse.js';
 import { removeService } from './remove-service.js';
+import { reportFailure } from './report-failure.js';
 import { servicesToApply, servicesToRemove, stepsToApply } from './selection.js';
 import { ServiceChange } from './service-change.js';
+import { triggers } from './triggers.js';
 import { ValidationCache } from './validation-cache.js';
 
 /** How long a revision waits for the worker of a service that it doesn't change, in milliseconds. */
@@ -26,8 +30,9 @@ export async function runAttempt(
 ): Promise<ServiceEvidence__Output[]> {
   const { journal, host, workers, watcher, scope } = attempt;
   const before = host.state.current;
-  const services = servicesToApply(all.services, journal.begin, before).filter(({ name }) =>
-    scope.applies(name),
+  const services = await withAnsweringMounts(
+    servicesToApply(all.services, journal.begin, before).filter(({ name }) => scope.applies(name)),
+    attempt,
   );
   const removed = servicesToRemove(all.services, before, host.supervisor.kind).filter(({ name }) =>
     scope.applies(name),
@@ -61,6 +66,29 @@ export async function runAttempt(
     }
   }
   return evidence;
+}
+
+/**
+ * A process can't start on a mount that hangs, so its service is refused while the old one still serves. A service that
+ * is only checked along with others is left out instead. Rollbacks, stops and updates of members go as far as they can.
+ */
+async function withAnsweringMounts(
+  services: readonly RenderedService[],
+  attempt: AttemptContext,
+): Promise<RenderedService[]> {
+  const { trigger, scope } = attempt;
+  const isUrgent = scope.isRollback || trigger === 'stop' || triggers[trigger].isUpdate;
+  const usable: RenderedService[] = [];
+  for (const service of services) {
+    const isOwn = hasWorker(service.name, attempt);
+    try {
+      if (!(isOwn && isUrgent)) await networkMounts.require(usedPaths(service));
+      usable.push(service);
+    } catch (thrown) {
+      if (isOwn) throw reportFailure(service, 'preflight', thrown, attempt);
+    }
+  }
+  return usable;
 }
 
 function hasWorker(service: string, { journal, workers }: AttemptContext): boolean {

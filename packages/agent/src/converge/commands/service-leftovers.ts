@@ -2,6 +2,7 @@ import { readdir, readFile, realpath } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { containerName, type LeftoverView, listed, ShoalError } from '@shoal/common';
 import { failureOf } from '../../host/command.js';
+import { readMounts } from '../../host/mounts.js';
 import { showUnit } from '../../supervise/systemctl.js';
 import { copiesDirectory } from '../adopt/keep-original.js';
 import type { HostAccess } from '../context/host-access.js';
@@ -190,9 +191,7 @@ function isUnitFile({ name }: Pick<Leftover, 'name'>): boolean {
 
 /** Device numbers wouldn't show a bind mount within one file system. */
 async function mountPoints(): Promise<string[]> {
-  const character = (_: string, octal: string) => String.fromCharCode(Number.parseInt(octal, 8));
-  const lines = (await readFile('/proc/self/mountinfo', 'utf8')).split('\n');
-  return lines.flatMap((line) => line.split(' ')[4]?.replace(/\\([0-7]{3})/g, character) ?? []);
+  return (await readMounts()).map(({ path }) => path);
 }
 
 function refusal(message: string): ShoalError {

@@ -1,6 +1,8 @@
 import { performance } from 'node:perf_hooks';
 import { messageOf } from '@shoal/common';
+import { networkMounts } from '../../host/network-mounts.js';
 import type { StepContext } from '../context/step-handler.js';
+import { usedPaths } from '../files/used-paths.js';
 import type { RenderedService, RenderedStep } from '../model/rendered.js';
 import { checkStep } from '../steps/run-step.js';
 import { checkTriggerOf, fingerprintOf } from './check-triggers.js';
@@ -60,6 +62,8 @@ export class DriftFinder {
     // A reset during this run discards what is found from here on.
     const before = this.#known;
     for (const service of services) {
+      // Its checks would hang too. Asking here also lets the status name the mount.
+      if (!(await networkMounts.answer(usedPaths(service)))) continue;
       const context = options.contextOf(service);
       for (const step of service.steps) {
         const difference = await lookAt(step, before, context, options);

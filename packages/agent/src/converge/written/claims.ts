@@ -2,6 +2,7 @@ import { basename, join } from 'node:path';
 import type { RunCommand } from '../../host/command.js';
 import type { HostAccess } from '../context/host-access.js';
 import { statOf } from '../files/disk.js';
+import { writablePathsOf } from '../files/used-paths.js';
 import type { RenderedStep } from '../model/rendered.js';
 import type { Claim, ConvergeState } from '../model/state.js';
 import { findUser } from '../steps/accounts.js';
@@ -78,9 +79,12 @@ function stepClaims(step: RenderedStep, service: string): Claim[] {
 
 /** The paths in a unit's `ReadWritePaths=`. */
 export function writableClaims(unit: string): Claim[] {
-  return [...unit.matchAll(/^ReadWritePaths=(.*)$/gm)]
-    .flatMap(([, paths = '']) => paths.match(/\/\S*/g) ?? [])
-    .map((path) => ({ kind: 'path', name: join(path, '.'), origin: 'found', isWritable: true }));
+  return writablePathsOf(unit).map((path) => ({
+    kind: 'path',
+    name: join(path, '.'),
+    origin: 'found',
+    isWritable: true,
+  }));
 }
 
 /** In doubt, it exists. */

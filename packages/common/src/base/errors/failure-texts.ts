@@ -174,6 +174,7 @@ export const failureTexts = {
   'path-in-agent-data': "unsafe path: {path} is in the agent's own data directory {directory}",
   'path-foreign-link':
     'unsafe path: {path} goes through the link {link}, which belongs to another user (id {id})',
+  'mount-hung': "the mount {path} doesn't answer. Start its server, or unmount it with umount --lazy",
   'path-link-loop': 'unsafe path: {path} goes through too many links',
   'path-leaves-archive':
     'unsafe path: {path} goes through a link that leads out of the archive in {directory}',

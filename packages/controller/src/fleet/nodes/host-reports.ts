@@ -16,6 +16,8 @@ export interface HostCondition {
   readonly disk: DiskSpace | undefined;
   /** A directory that it can't write to, because the file system is read-only. */
   readonly readOnly?: string;
+  /** Network mounts that its services need, and that don't answer. Absent: none. */
+  readonly hungMounts?: readonly string[];
   /** Gossip members that answer it over TCP, but not over UDP. */
   readonly tcpOnly: readonly string[];
   /** Why /etc/hosts isn't up to date. Absent: it is. */
@@ -87,6 +89,7 @@ export class HostReports {
           disk: totalBytes === 0 ? undefined : { totalBytes, freeBytes },
           tcpOnly,
           ...(latest.state.readOnly && { readOnly: latest.state.readOnly }),
+          ...(latest.state.hungMounts.length > 0 && { hungMounts: latest.state.hungMounts }),
           ...(naming?.hostsProblem ? { hostsProblem: naming.hostsProblem } : {}),
           ...(damagedFiles.length > 0 && { damagedFiles }),
           ...(latest.state.logs && {

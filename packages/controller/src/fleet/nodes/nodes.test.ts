@@ -299,7 +299,15 @@ t.test('a listener is only called for its own subjects', async (t) => {
   t.equal(await after(() => nodes.stored(record)), all);
   const session = w.link(nodes);
   t.equal(await after(() => nodes.reported('a', report, hello)), all);
-  const host = { clockMs: 1, dataDir: '', totalBytes: 0, freeBytes: 0, tcpOnly: [], damagedFiles: [] };
+  const host = {
+    clockMs: 1,
+    dataDir: '',
+    totalBytes: 0,
+    freeBytes: 0,
+    tcpOnly: [],
+    damagedFiles: [],
+    hungMounts: [],
+  };
   const naming = { hostsDigest: 'd' } as NonNullable<NonNullable<NodeReport__Output['host']>['naming']>;
   const service = {
     service: 'web',

@@ -31,6 +31,7 @@ t.test('late, dropped and unbounded logs get one notice each, while they matter'
     freeBytes: 0,
     tcpOnly: [],
     damagedFiles: [],
+    hungMounts: [],
     nodeList: 'a1',
   };
   const fine = { lagBytes: 2048, lagSeconds: 29, droppedLines: 7, droppedAtMs: day, trimProblem: '' };
@@ -57,6 +58,7 @@ t.test('late reports are no wrong clock, and a corrected clock counts at once', 
       freeBytes: 0,
       tcpOnly: [],
       damagedFiles: [],
+      hungMounts: [],
       nodeList: 'a1',
     });
     return hostNotices(reports.conditions(now)).length;

@@ -14,10 +14,11 @@ import type { HostCondition } from '../../fleet/nodes/host-reports.js';
 import { controllerName } from '../../records/cluster/node-record.js';
 import { logNotices } from './log-notices.js';
 
-/** Full or read-only disks, wrong clocks, damaged files, late logs, blocked UDP, outdated hosts files, and nodes without the list of nodes. */
+/** Full or read-only disks, hung mounts, wrong clocks, damaged files, late logs, blocked UDP, outdated hosts files, and nodes without the list of nodes. */
 export function hostNotices(hosts: readonly HostCondition[]): Notice[] {
   return [
     ...hosts.flatMap(diskNotices),
+    ...hosts.flatMap(mountNotices),
     ...hosts.flatMap(damageNotices),
     ...logNotices(hosts),
     ...clockNotices(hosts),
@@ -33,6 +34,16 @@ function subjectOf(name: string): NoticeSubject {
 
 function check(text: string): NoticeAction {
   return { code: 'doctor', text, command: 'shoal doctor', link: null };
+}
+
+function mountNotices({ name, hungMounts = [] }: HostCondition): Notice[] {
+  if (hungMounts.length === 0) return [];
+  const paths = listed(
+    hungMounts.map((path) => plainText(path, 200)),
+    3,
+  );
+  const text = `Node ${name} gets no answer from the server of ${paths}. Services that use it can hang, and can't be changed. Start that server, or run umount --lazy on the node`;
+  return [createNotice({ code: 'mount-hung', severity: 'critical', subject: subjectOf(name), text })];
 }
 
 function damageNotices({ name, damagedFiles = [] }: HostCondition): Notice[] {

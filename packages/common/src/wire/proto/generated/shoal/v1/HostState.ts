@@ -41,6 +41,10 @@ export interface HostState {
    * A directory that the agent must write to, but whose file system is read-only.
    */
   'readOnly'?: (string);
+  /**
+   * Network mounts that services need, and whose server doesn't answer.
+   */
+  'hungMounts'?: (string)[];
   'network'?: (_shoal_v1_NetworkState | null);
   '_naming'?: "naming";
   '_nodeList'?: "nodeList";
@@ -86,6 +90,10 @@ export interface HostState__Output {
    * A directory that the agent must write to, but whose file system is read-only.
    */
   'readOnly'?: (string);
+  /**
+   * Network mounts that services need, and whose server doesn't answer.
+   */
+  'hungMounts': (string)[];
   'network'?: (_shoal_v1_NetworkState__Output | null);
   '_naming'?: "naming";
   '_nodeList'?: "nodeList";
