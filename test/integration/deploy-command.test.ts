@@ -103,6 +103,22 @@ test('a site is deployed from a folder', { skip: needs('nginx') }, async (t) => 
     t.match(await said('upload rm --older-than 0s'), /^0: Removed site.tar@\S+ \(57.2 MiB\). $/);
   });
 
+  await t.test('a command whose readers have left does its work, and its exit code is true', async (t) => {
+    const unread = (...args: string[]) => {
+      const { child } = run(t, cwd, ...args);
+      for (const stream of [child.stdout, child.stderr]) stream?.destroy();
+      return ended(child);
+    };
+    await writeFile(join(cwd, 'dist/index.html'), 'three');
+    t.same([await unread('deploy', 'site', 'dist'), await page()], [0, 'three']);
+    await writeFile(join(cwd, 'bad.yaml'), specWith(', extraConfig: "nonsense;"'));
+    t.equal(await unread('apply', 'bad.yaml', '--yes'), 7);
+    t.not(await unread('rollout', 'watch'), 0, 'the rollout has failed');
+    for (const words of ['events --follow', 'audit --follow', 'logs --follow', 'logs --all', 'node ls'])
+      t.equal(await unread(...words.split(' ')), 0, words);
+    await writeFile(join(cwd, 'dist/index.html'), 'four');
+  });
+
   await t.test('a cluster that follows Git asks for a commit', { skip: needs('git') }, async (t) => {
     await said(`git follow https://${network}.1:1/cluster.git`);
     t.match(await said('deploy site dist'), /^5: .*follows Git.*shoal upload add site/);

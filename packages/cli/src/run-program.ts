@@ -1,6 +1,7 @@
 import { errorStatus, formatProblems, ShoalError } from '@shoal/common';
 import { type Command, CommanderError } from 'commander';
 import { refuseGuess } from './guesses.js';
+import { outliveReaders } from './terminal/closed-pipes.js';
 import { jsonLine, type Palette, palette, writeTo } from './terminal/output/text.js';
 import { allCommands } from './terminal/tree/walk.js';
 
@@ -83,11 +84,7 @@ function helpAfterErrors(program: Command): () => void {
 
 /** Parses the arguments, runs the command, and returns its exit code (see docs/reference/cli.md). */
 export async function runProgram(program: Command, argv: readonly string[]): Promise<number> {
-  process.stdout.on('error', (error: NodeJS.ErrnoException) => {
-    // The reader closed the pipe (`shoal logs | head`). That isn't an error.
-    if (error.code === 'EPIPE') process.exit(0);
-    throw error;
-  });
+  outliveReaders();
   const showHelp = argv.includes('--json') ? undefined : helpAfterErrors(program);
   try {
     refuseGuess(argv.slice(2));

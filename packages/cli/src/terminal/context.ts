@@ -1,6 +1,7 @@
 import type { Command } from 'commander';
 import { type ControllerClient, withConnection } from '../client/client.js';
 import { findTarget } from '../client/find-target.js';
+import { outputClosed } from './closed-pipes.js';
 import { jsonLine, type Palette, palette, writeTo } from './output/text.js';
 
 /** Flags that every command takes. */
@@ -32,14 +33,14 @@ export interface CommandContext {
   showLine<T>(value: T, line: (value: T) => string): void;
   /** Runs `use` with a client that is closed afterwards. */
   withClient<T>(use: (client: ControllerClient) => Promise<T>, options?: { timeoutMs?: number }): Promise<T>;
-  /** Aborted by Ctrl-C (or SIGTERM, SIGHUP), so that a stream ends without an error. */
+  /** Aborted by Ctrl-C (or SIGTERM, SIGHUP, a closed standard output), so that a stream ends without an error. */
   readonly interrupted: AbortSignal;
 }
 
 function interruption(): AbortSignal {
   const controller = new AbortController();
   for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.on(signal, () => controller.abort());
-  return controller.signal;
+  return AbortSignal.any([controller.signal, outputClosed]);
 }
 
 /** The context for one run of a command. */

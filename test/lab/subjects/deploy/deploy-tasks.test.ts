@@ -91,6 +91,12 @@ for (const service of ['jobs', 'web']) {
     t.match(await inShell(`yes | ${run} -c 'head -n 1'`), /^0: .*y\nTask .*succeeded/s);
   });
 
+  t.test(`${service}: a task ends with the reader of its output, and the next one can start`, async (t) => {
+    const said = await inShell(`${run} -c yes < /dev/null | head -n 1; ${run} -c true < /dev/null`);
+    t.match(said, /^0: .*Cancelled.*Task shell .*succeeded/s);
+    t.notMatch(said, /bug|EPIPE\n +at /);
+  });
+
   t.test(`${service}: a terminal has its size and its Ctrl-C, and nothing of it is recorded`, async (t) => {
     const script =
       'trap "echo caught; exit" INT; stty size; echo "$TEXT" ready; read word; echo "<$word>"; kill -0 $$';

@@ -1,4 +1,4 @@
-import type { NetworkView, StatusView } from '@shoal/common';
+import type { NetworkView, RolloutView, StatusView } from '@shoal/common';
 import t from 'tap';
 import { createCluster } from '../../cluster/cluster.js';
 import type { Host } from '../../machine/host.js';
@@ -71,6 +71,14 @@ const apply = async (network: string): Promise<string> => {
   const { stdout, stderr } = await cluster.apply(spec(network, closed), 'network', { timeoutMs: 600_000 });
   return stdout + stderr;
 };
+/** For a change of the encryption that the test interferes with. */
+const begin = async (network: string): Promise<string> => {
+  await controller.write('/root/network.yaml', spec(network, closed));
+  const { stdout, stderr } = await cluster.shoal(['apply', '--detach', '/root/network.yaml']);
+  const hasEnded = async () => (await cluster.ask<RolloutView>('rollout', 'show')).status === 'succeeded';
+  await lab.waitFor(hasEnded, { what: 'the rollout', ...patient });
+  return stdout + stderr;
+};
 const view = (): Promise<NetworkView> => cluster.ask<NetworkView>('network');
 const settle = async (): Promise<string> =>
   (await cluster.shoal(['network', '--wait'], { timeoutMs: 180_000 })).stdout;
@@ -140,7 +148,7 @@ t.test(
   async (t) => {
     const first = orders.length;
     await east2.exec('systemctl stop shoal-agent');
-    t.match(await apply('{ encryption: wireguard }'), "Encryption can't start yet. east-2 is offline");
+    t.match(await begin('{ encryption: wireguard }'), "Encryption can't start yet. east-2 is offline");
     t.match(await obstacle(/east-2 is offline/), { phase: 'off', isEncrypted: false });
     await blockTunnel(west);
     await east2.exec('systemctl start shoal-agent');
@@ -160,7 +168,7 @@ t.test(
 
 t.test('it turns on under load, through a restart of the controller', step, async (t) => {
   const [first, began] = [orders.length, Date.now()];
-  await apply('{ encryption: wireguard, mtu: 1200 }');
+  await begin('{ encryption: wireguard, mtu: 1200 }');
   await controller.exec('systemctl restart shoal-controller');
   const text = await settle();
   t.comment(`${text}encrypted after ${((Date.now() - began) / 1000).toFixed(0)} s`);
@@ -245,8 +253,8 @@ t.test('it turns off under load', step, async (t) => {
 
 t.test('a removed node is shut out', step, async (t) => {
   await lab.fabric.exec(['nft', 'flush chain bridge lab forward']);
-  await apply('{ encryption: wireguard }');
-  await settle();
+  t.match(await apply('{ encryption: wireguard }'), 'Traffic between nodes is encrypted.');
+  t.match(await view(), { isEncrypted: true }, 'when apply ends');
   t.comment(`one download between sites with the default MTU: ${await throughput()}`);
   await stopVisitors();
   // It stays as it is, like a stolen host.

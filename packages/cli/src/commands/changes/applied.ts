@@ -8,6 +8,8 @@ import { followRollout } from '../fleet/follow-rollout.js';
 interface FollowFlags {
   readonly detach?: boolean | undefined;
   readonly wait?: boolean;
+  /** In ms. */
+  readonly timeout?: number;
   /** The service of `shoal deploy`. */
   readonly deployed?: string;
   /** Its `--spec`. */
@@ -23,7 +25,7 @@ export async function followApplied(
   context: CommandContext,
   client: ControllerClient,
   applied: ApplyResult,
-  { detach = false, wait, deployed, spec }: FollowFlags,
+  { detach = false, wait, timeout, deployed, spec }: FollowFlags,
 ): Promise<void> {
   for (const warning of context.json ? [] : (applied.warnings ?? [])) {
     context.note(warningText(warning, context.paint));
@@ -51,6 +53,7 @@ export async function followApplied(
   context.progress(() => `revision ${applied.revision} committed\n`);
   await followRollout(context, client, applied.revision, {
     wait,
+    timeoutMs: timeout,
     deploy: deployed === undefined ? undefined : { service: deployed, withSpec: spec !== undefined },
     isBrief: !context.verbose && !context.json,
   });

@@ -7,6 +7,8 @@ import { positiveInteger } from '../../terminal/output/arguments.js';
 import { planText, wouldChange } from '../../terminal/output/plan.js';
 import { planMarkdown } from '../../terminal/output/plan-markdown.js';
 import { strategyOption } from '../../terminal/output/strategy.js';
+import { awaitEncryption } from '../fleet/follow-network.js';
+import { rolloutTimeoutOption } from '../fleet/follow-rollout.js';
 import { followApplied } from './applied.js';
 import { applyOnce } from './commit-once.js';
 import { reviewChange } from './review-change.js';
@@ -106,6 +108,8 @@ export function applySpec(
   return context.withClient(async (client) => {
     const change = await reviewChange(context, client, { ...input, ...options }, flags.yes === true);
     const applied = await applyOnce(context, client, change);
+    // After an apply that gave up on the tunnel, its repetition must not report success either.
+    if (!applied.changed && !flags.detach) await awaitEncryption(context, client);
     await followApplied(context, client, located(applied), flags);
   });
 }
@@ -150,6 +154,7 @@ export function withApplyOptions(command: Command): Command {
       (path: string, paths: readonly string[] = []) => [...paths, urlPath(path)],
     )
     .option('--detach', "Don't wait for the rollout to end")
+    .addOption(rolloutTimeoutOption().conflicts('detach'))
     .addOption(
       new Option(
         '--wait',
@@ -180,7 +185,7 @@ export function addSpecCommands(program: Command): void {
     .command('apply')
     .argument('<file>', 'The spec: a YAML file, a folder, or - for standard input')
     .description(
-      'Store a spec as a new revision, roll it out, and wait until the rollout ends. Ctrl-C only stops the waiting: the rollout continues. Exits with 7 if the rollout fails. Exits with 5 if the change needs a confirmation that it did not get, or if the rollout is aborted or replaced by a newer one. Add --verbose to see every step on every node.',
+      'Store a spec as a new revision, roll it out, and wait until the rollout ends and a change of the encryption is complete. Ctrl-C only stops the waiting: the rollout continues. Exits with 7 if the rollout fails. Exits with 5 if the change needs a confirmation that it did not get, or if the rollout is aborted or replaced by a newer one. Add --verbose to see every step on every node.',
     );
   withApplyOptions(applyCommand).action(action(apply));
   program

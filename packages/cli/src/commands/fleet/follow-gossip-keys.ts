@@ -14,6 +14,7 @@ export interface FollowOptions {
   readonly progress: (view: GossipKeysView) => string;
   /** What continues after watching ends, for messages. */
   readonly what: string;
+  /** Default: ten minutes. */
   readonly timeoutMs?: number;
 }
 
@@ -26,11 +27,10 @@ export interface FollowOptions {
 export async function followGossipKeys(
   context: CommandContext,
   client: ControllerClient,
-  { isReached, progress, what, timeoutMs }: FollowOptions,
+  { isReached, progress, what, timeoutMs = 600_000 }: FollowOptions,
 ): Promise<GossipKeysView> {
-  const timeout = timeoutMs === undefined ? undefined : AbortSignal.timeout(timeoutMs);
-  const signal =
-    timeout === undefined ? context.interrupted : AbortSignal.any([context.interrupted, timeout]);
+  const timeout = AbortSignal.timeout(timeoutMs);
+  const signal = AbortSignal.any([context.interrupted, timeout]);
   let printed = '';
   const print = (text: string): void => {
     if (text !== printed && !context.json) context.note(text);
@@ -49,10 +49,10 @@ export async function followGossipKeys(
     await delay(againMs, undefined, { signal }).catch(() => undefined);
   }
   const hint = 'To keep watching: shoal gossip-key ls --follow';
-  if (timeout?.aborted === true)
+  if (timeout.aborted)
     throw new ShoalError(
       'wait-timeout',
-      `Stopped watching after ${(timeoutMs ?? 0) / 1000} s; ${what} continues`,
+      `Stopped watching after ${timeoutMs / 1000} s; ${what} continues${printed && `. ${printed}`}`,
       {
         hint,
       },

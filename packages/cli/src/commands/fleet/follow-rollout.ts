@@ -9,8 +9,11 @@ import {
   ShoalError,
   watchWords,
 } from '@shoal/common';
+import { Option } from 'commander';
 import type { ControllerClient } from '../../client/client.js';
 import type { CommandContext } from '../../terminal/context.js';
+import { keepFollowing } from '../../terminal/keep-following.js';
+import { waitingTime } from '../../terminal/output/arguments.js';
 import {
   type BriefProgress,
   briefRolloutText,
@@ -25,6 +28,7 @@ import {
   undoCommand,
 } from '../../terminal/output/rollout.js';
 import { type Palette, palette, printable } from '../../terminal/output/text.js';
+import { awaitEncryption } from './follow-network.js';
 
 /** Delay before an unreachable controller is asked again, in ms. */
 const againMs = 1000;
@@ -52,6 +56,14 @@ export async function findRollout(
       await delay(againMs, undefined, { signal: context.interrupted }).catch(() => undefined);
     }
   }
+}
+
+/** `--timeout` of the commands that follow a rollout. */
+export function rolloutTimeoutOption(): Option {
+  return new Option(
+    '--timeout <duration>',
+    "Stop waiting if the rollout hasn't ended after this time, and exit with 6; the rollout continues",
+  ).argParser(waitingTime);
 }
 
 /** Prints new events of a rollout. Each stream repeats earlier events at its start. */
@@ -90,56 +102,35 @@ function createTexts(): (event: ClusterEvent, paint: Palette) => string {
   };
 }
 
-/** Prints events until the rollout ends or watching is interrupted. Returns whether the rollout has ended. */
-async function watch(
-  context: CommandContext,
-  client: ControllerClient,
-  revision: number,
-  print: Printer,
-): Promise<boolean> {
-  const stop = new AbortController();
-  const signal = AbortSignal.any([stop.signal, context.interrupted]);
-  let hasEnded = false;
-  for await (const event of client.watch('rollout.watch', { revision }, signal)) {
-    print(event);
-    if (event.type === 'rollout' && event.rollout.revision === revision) {
-      hasEnded = isRolloutEnded(event.rollout.status);
-      if (hasEnded) stop.abort();
-    }
-  }
-  return hasEnded;
-}
-
-/** Like `watch`, but waits for a controller that is unreachable. @throws ShoalError on interruption */
+/**
+ * Prints events until the rollout ends. It waits for a controller that restarts.
+ * @throws ShoalError on interruption, after `timeoutMs`, or if the controller stays away
+ */
 async function watchUntilEnd(
   context: CommandContext,
   client: ControllerClient,
-  revision: number,
+  { revision, timeoutMs }: { readonly revision: number; readonly timeoutMs: number | undefined },
   print: Printer,
 ): Promise<void> {
-  let isAway = false;
-  let hasEnded = false;
-  while (!hasEnded && !context.interrupted.aborted) {
-    try {
-      hasEnded = await watch(context, client, revision, print);
-      isAway = false;
-    } catch (error) {
-      if (!ShoalError.is(error) || error.code !== 'unavailable') throw error;
-      if (!isAway)
-        context.note('The controller is unreachable; nodes continue their work. Waiting for it ...');
-      isAway = true;
-    }
-    if (!hasEnded) await delay(againMs, undefined, { signal: context.interrupted }).catch(() => undefined);
-  }
-  if (!hasEnded) {
-    throw new ShoalError(
-      'watch-interrupted',
-      `Stopped watching; the rollout of revision ${revision} continues`,
-      {
-        hint: `To keep watching: shoal rollout watch --revision ${revision}. To pause the rollout: shoal rollout pause --revision ${revision}`,
-      },
-    );
-  }
+  const ended = new AbortController();
+  const timeout = timeoutMs === undefined ? [] : [AbortSignal.timeout(timeoutMs)];
+  const interrupted = AbortSignal.any([context.interrupted, ended.signal, ...timeout]);
+  const what = `the rollout of revision ${revision}`;
+  const hint = `To keep watching: shoal rollout watch --revision ${revision}. To pause the rollout: shoal rollout pause --revision ${revision}`;
+  let waits = '';
+  const take = (event: ClusterEvent): void => {
+    print(event);
+    if (event.type !== 'rollout' || event.rollout.revision !== revision) return;
+    waits = printable(event.rollout.message);
+    if (isRolloutEnded(event.rollout.status)) ended.abort();
+  };
+  const open = () => client.watch('rollout.watch', { revision }, interrupted);
+  await keepFollowing({ interrupted, note: context.note }, open, take, { what, hint });
+  if (ended.signal.aborted) return;
+  if (!timeout[0]?.aborted)
+    throw new ShoalError('watch-interrupted', `Stopped watching; ${what} continues`, { hint });
+  const text = `Stopped watching after ${formatDuration(timeoutMs ?? 0)}; ${what} continues${waits && `. ${waits}`}`;
+  throw new ShoalError('wait-timeout', text, { hint });
 }
 
 /**
@@ -232,12 +223,13 @@ async function changedServices(client: ControllerClient, { nodes }: RolloutView)
 }
 
 /**
- * Follows a rollout until it ends. If the controller becomes unreachable, it waits for it. Events are
+ * Follows a rollout until it ends, and the encryption that it turns on or off. If the controller becomes unreachable, it waits for it. Events are
  * progress, on standard error, and the end is the output.
  *
  * @param requested - the end that the user requested, which isn't an error
  * @param asOutput - print events as the output, one per line with `--json`
  * @param wait - also wait for the watch after the end
+ * @param timeoutMs - how long the rollout may take. Default: as long as people pause it, or don't promote it
  * @param isBrief - print little unless it fails or is slow, and end with addresses and how to undo it
  * @param deploy - if it is brief, print phases and evidence instead of diffs
  * @throws ShoalError `step_failed` if the rollout fails, `conflict` if it is aborted or superseded,
@@ -251,12 +243,14 @@ export async function followRollout(
     requested,
     asOutput = false,
     wait = false,
+    timeoutMs,
     isBrief = false,
     deploy,
   }: {
     readonly requested?: RequestedEnd | undefined;
     readonly asOutput?: boolean;
     readonly wait?: boolean | undefined;
+    readonly timeoutMs?: number | undefined;
     readonly isBrief?: boolean;
     readonly deploy?: Deploy | undefined;
   } = {},
@@ -266,10 +260,12 @@ export async function followRollout(
     : undefined;
   const ticks = brief && setInterval(() => context.progress(() => brief.tick(performance.now())), 1000);
   const print = createPrinter(context, revision, asOutput, brief);
-  await watchUntilEnd(context, client, revision, print).finally(() => clearInterval(ticks));
+  await watchUntilEnd(context, client, { revision, timeoutMs }, print).finally(() => clearInterval(ticks));
   const ended = await findRollout(context, client, { revision });
   const end = wait ? await afterWatch(context, client, ended) : ended;
   const failed = failure(end, context, requested);
+  if (end.status === 'succeeded' && failed === undefined && deploy?.withSpec !== false)
+    await awaitEncryption(context, client, end);
   const isShown = context.json ? asOutput : failed !== undefined;
   if (isBrief && failed === undefined)
     context.print(briefRolloutText(end, await changedServices(client, end), context.paint, deploy));

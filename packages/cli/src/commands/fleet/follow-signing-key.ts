@@ -5,27 +5,33 @@ import type { CommandContext } from '../../terminal/context.js';
 import { localTime } from '../../terminal/output/text.js';
 
 const pollMs = 500;
+/** Nodes confirm a key within seconds, unless they are offline. */
+const defaultNodesMs = 600_000;
 
 /**
- * Waits until the newest key of `begun` signs on all nodes, also while the controller restarts. `timeoutMs`:
- * default none.
+ * Waits until the newest key of `begun` signs on all nodes, also while the controller restarts. Without
+ * `timeoutMs`, it gives up after ten minutes of waiting for the same nodes.
  * @throws ShoalError `step_failed` if a service refuses the keys, `deadline_exceeded`
  */
 export async function followRotation(
   context: Pick<CommandContext, 'progress'>,
   client: Pick<ControllerClient, 'call'>,
   begun: KeySetView,
-  timeoutMs: number = Number.POSITIVE_INFINITY,
+  timeoutMs?: number,
 ): Promise<KeySetView> {
   const { name } = begun;
   const kid = begun.keys.at(-1)?.kid ?? '';
-  const deadline = performance.now() + timeoutMs;
+  let deadline = performance.now() + (timeoutMs ?? 0);
   let [view, shown] = [begun, ''];
   for (;;) {
     const step = stepOf(view, kid);
     if (step === undefined) return view;
     checkAccepted(view);
     if (step !== shown) context.progress(() => `${step} ...\n`);
+    if (step !== shown && timeoutMs === undefined) {
+      const dueInMs = (view.keys.find((key) => key.kid === kid)?.dueAt ?? 0) - Date.now();
+      deadline = performance.now() + Math.max(0, dueInMs) + defaultNodesMs;
+    }
     shown = step;
     if (performance.now() >= deadline) {
       throw new ShoalError('wait-timeout', `The rotation of signing key ${name} hasn't ended. ${step}`, {

@@ -214,7 +214,11 @@ export function addGossipKeyCommands(program: Command): void {
     .description('Replace the key on all members, without interrupting gossip')
     .option('-y, --yes', "Don't ask for confirmation")
     .option('--ignore <node>', ignoreText, collect)
-    .option('--timeout <duration>', 'Stop watching after this time; the rotation continues', waitingTime)
+    .option(
+      '--timeout <duration>',
+      'Stop watching after this time (default: 10m); the rotation continues',
+      waitingTime,
+    )
     .option('--detach', 'Start the rotation and return')
     .addHelpText(
       'after',

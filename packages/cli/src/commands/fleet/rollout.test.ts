@@ -1,5 +1,6 @@
 import type { ClusterEvent, RolloutNodeView, RolloutView, StepEventView } from '@shoal/common';
 import { ShoalError } from '@shoal/common';
+import { until } from '@shoal/common/testing/until';
 import { test } from 'tap';
 import type { ControllerClient } from '../../client/client.js';
 import type { CommandContext } from '../../terminal/context.js';
@@ -85,7 +86,7 @@ function fixture(
   const left = streams.map((stream) => [...stream]);
   const last = streams.at(-1)?.findLast(isView);
   const client = {
-    call: async () => ({ ...last, events: [] }),
+    call: async (name: string) => (name === 'network.get' ? { isSettled: true } : { ...last, events: [] }),
     async *watch(): AsyncGenerator<ClusterEvent> {
       for (const view of left.shift() ?? []) {
         if (view instanceof Error) throw view;
@@ -130,7 +131,7 @@ test('a rollout is followed until it ends, even if the controller restarts', asy
     ].join('\n'),
     "nothing about c, which the change doesn't affect",
   );
-  t.match(printed.notes, /^The controller is unreachable; nodes continue their work\./);
+  t.match(printed.notes, /^The controller is unreachable\. Waiting for it/);
   const applied = fixture(streams);
   await applied.follow();
   t.match(applied.printed.out, /^revision 7 \(from 6\): succeeded/, 'the outcome is the output');
@@ -271,4 +272,18 @@ test('a queued rollout says why it waits, and is followed to its end', async (t)
   await follow();
   t.equal(printed.notes, 'waiting: Queued behind revision 5.\nbatch 1 of 2\na: converging\n');
   t.match(rolloutTable([queued], plain), /7 +queued .* web\n$/);
+});
+
+test('a wait for a canary ends at its timeout, and names what it waited for', async (t) => {
+  const { context } = fixture([]);
+  const client = {
+    async *watch(_: string, __: object, signal: AbortSignal): AsyncGenerator<ClusterEvent> {
+      yield { type: 'rollout', rollout: promoted };
+      await until('the timeout', () => signal.aborted);
+    },
+  } as unknown as ControllerClient;
+  await t.rejects(followRollout(context, client, 7, { timeoutMs: 20 }), {
+    reason: 'wait-timeout',
+    message: /the rollout of revision 7 continues.*Awaits promotion/,
+  });
 });

@@ -13,7 +13,7 @@ import { action, type CommandContext } from '../../terminal/context.js';
 import { positiveInteger } from '../../terminal/output/arguments.js';
 import { paintRolloutStatus, rolloutTable, rolloutText } from '../../terminal/output/rollout.js';
 import { printable } from '../../terminal/output/text.js';
-import { findRollout, followRollout, type RequestedEnd } from './follow-rollout.js';
+import { findRollout, followRollout, type RequestedEnd, rolloutTimeoutOption } from './follow-rollout.js';
 
 type Request = RolloutRequestView['what'] | 'accept';
 
@@ -23,6 +23,8 @@ interface Flags {
   readonly follow?: boolean;
   readonly keep?: boolean;
   readonly wait?: boolean;
+  /** In ms. */
+  readonly timeout?: number;
 }
 
 function inputOf({ revision, service }: Flags): OperationInput<'rollout.get'> {
@@ -72,7 +74,11 @@ async function watch(context: CommandContext, flags: Flags): Promise<void> {
   await context.withClient(async (client) => {
     const rollout = await findRollout(context, client, inputOf(flags));
     await noteOthers(context, client, flags, rollout);
-    await followRollout(context, client, rollout.revision, { asOutput: true, wait: flags.wait });
+    await followRollout(context, client, rollout.revision, {
+      asOutput: true,
+      wait: flags.wait,
+      timeoutMs: flags.timeout,
+    });
   });
 }
 
@@ -198,6 +204,7 @@ export function addRolloutCommands(program: Command): void {
       '--wait',
       'Keep waiting while Shoal watches the changed services after the rollout (rollout.watch, 2m by default); exits with 7 if they start to fail',
     )
+    .addOption(rolloutTimeoutOption())
     .action(withRevision(watch));
   addRequests(rollout);
 }

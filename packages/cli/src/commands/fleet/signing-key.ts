@@ -72,7 +72,11 @@ export function addSigningKeyCommands(program: Command): void {
     .option('--now', 'For a leaked key: replace all keys at once. Valid tokens will be refused')
     .option('-y, --yes', "With --now: don't ask for confirmation")
     .option('--no-wait', 'Start the rotation and return')
-    .option('--timeout <time>', 'Stop waiting after this time; the rotation continues', waitingTime)
+    .option(
+      '--timeout <time>',
+      'Stop waiting after this time (default: after 10m without progress); the rotation continues',
+      waitingTime,
+    )
     .action(action(rotate));
   key
     .command('rm')

@@ -1,4 +1,3 @@
-import { once } from 'node:events';
 import { missingHistoryText, parseLogPosition, ShoalError } from '@shoal/common';
 import {
   findLines,
@@ -11,6 +10,7 @@ import {
   searchPages,
 } from '@shoal/common/log-search';
 import type { ControllerClient } from '../../client/client.js';
+import { outputDrained } from '../../terminal/closed-pipes.js';
 import type { CommandContext } from '../../terminal/context.js';
 import { logLineText } from '../../terminal/output/log-line.js';
 import { fieldsText, histogramText, usageText } from '../../terminal/output/log-summaries.js';
@@ -109,7 +109,7 @@ export async function printAll(run: LogRun): Promise<boolean> {
   for await (const page of searchPages(searchOf(run), query, Number.POSITIVE_INFINITY)) {
     for (const line of page.lines) {
       context.showLine(line, () => logLineText(line, context.paint, raw, highlights));
-      if (process.stdout.writableNeedDrain) await once(process.stdout, 'drain');
+      if (!(await outputDrained())) return true;
     }
     isFound ||= page.lines.length > 0;
     incomplete = { notes: page.notes ?? [], ...missingIn([incomplete, page]) };

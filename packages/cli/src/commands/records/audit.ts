@@ -1,4 +1,3 @@
-import { once } from 'node:events';
 import {
   type AuditCheck,
   type AuditEntry,
@@ -8,6 +7,7 @@ import {
 } from '@shoal/common';
 import { type Command, Option } from 'commander';
 import type { ControllerClient } from '../../client/client.js';
+import { outputDrained } from '../../terminal/closed-pipes.js';
 import { action, type CommandContext } from '../../terminal/context.js';
 import { keepFollowing } from '../../terminal/keep-following.js';
 import { positiveInteger } from '../../terminal/output/arguments.js';
@@ -53,7 +53,7 @@ async function* pages(client: ControllerClient, filter: Filter, most: number) {
 async function showAll(context: CommandContext, client: ControllerClient, filter: Filter): Promise<void> {
   for await (const { entries } of pages(client, filter, Infinity)) {
     for (const entry of entries) show(context, entry);
-    if (process.stdout.writableNeedDrain) await once(process.stdout, 'drain');
+    if (!(await outputDrained())) return;
   }
 }
 

@@ -30,7 +30,7 @@ export async function withOutput<T extends { readonly isPreview: boolean }>(
   use: (write: LocalEnds['write']) => Promise<T>,
 ): Promise<T> {
   const fail = (cause: unknown) => Promise.reject(fileError('write', path, cause));
-  if (path === '-') return use((bytes) => toStandardOutput(bytes).catch(fail));
+  if (path === '-') return use(toStandardOutput);
   if (existsSync(path)) throw fileError('write', path, 'it exists. Choose another name, or delete it');
   const partial = `${path}.${process.pid}.partial`;
   const file = await open(partial, 'wx', 0o600).catch(fail);
@@ -47,7 +47,11 @@ export async function withOutput<T extends { readonly isPreview: boolean }>(
 
 /** Resolves when the reader has taken them. */
 export function toStandardOutput(bytes: Buffer): Promise<void> {
+  const cancelled = (cause: Error) =>
+    new ShoalError('cancelled', `Cancelled, because standard output takes no more: ${cause.message}`, {
+      cause,
+    });
   return new Promise((resolve, reject) => {
-    process.stdout.write(bytes, (error) => (error ? reject(error) : resolve()));
+    process.stdout.write(bytes, (error) => (error ? reject(cancelled(error)) : resolve()));
   });
 }

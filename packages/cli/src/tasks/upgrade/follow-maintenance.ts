@@ -23,23 +23,29 @@ export async function watchMaintenance(
     } catch (error) {
       // A controller whose host reboots may not answer at all.
       if (!ShoalError.is(error) || error.code !== 'deadline_exceeded') throw error;
+      throw new ShoalError('server-unreachable', "The controller doesn't answer", { cause: error });
     }
   }
+  const hint = 'To keep watching: shoal maintenance show --follow. To stop it: shoal maintenance abort';
   const interrupted = AbortSignal.any([context.interrupted, ended.signal]);
-  await keepFollowing({ interrupted, note: context.note }, ask, (run) => {
-    for (const node of run.nodes) {
-      if (node.startedAt === null || node.message === '' || printed.get(node.node) === node.message) continue;
-      printed.set(node.node, node.message);
-      context.progress((paint) => maintenanceLine(node, paint));
-    }
-    if (run.endedAt === null) return;
-    last = run;
-    ended.abort();
-  });
+  await keepFollowing(
+    { interrupted, note: context.note },
+    ask,
+    (run) => {
+      for (const node of run.nodes) {
+        if (node.startedAt === null || node.message === '' || printed.get(node.node) === node.message)
+          continue;
+        printed.set(node.node, node.message);
+        context.progress((paint) => maintenanceLine(node, paint));
+      }
+      if (run.endedAt === null) return;
+      last = run;
+      ended.abort();
+    },
+    { what: 'the maintenance', hint },
+  );
   if (last !== undefined) return last;
-  throw new ShoalError('watch-interrupted', 'Stopped watching; the maintenance continues', {
-    hint: 'To keep watching: shoal maintenance show --follow. To stop it: shoal maintenance abort',
-  });
+  throw new ShoalError('watch-interrupted', 'Stopped watching; the maintenance continues', { hint });
 }
 
 /**

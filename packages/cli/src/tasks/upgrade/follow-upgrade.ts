@@ -5,6 +5,9 @@ import { keepFollowing } from '../../terminal/keep-following.js';
 import { printable } from '../../terminal/output/text.js';
 import { watchMaintenance } from './follow-maintenance.js';
 
+/** A new controller gets up to an hour to start (`--timeout`), and then the old one has to return. */
+const awayMs = 75 * 60_000;
+
 /**
  * Prints the progress of the newest upgrade until it ends, and returns it. Waits while the controller restarts.
  * @throws ShoalError `unavailable` on interruption
@@ -38,17 +41,21 @@ async function watchUntil(
     });
     if (upgrade !== null) yield upgrade;
   }
+  const hint = 'To keep watching: shoal upgrade show --follow';
   const interrupted = AbortSignal.any([context.interrupted, reached.signal]);
-  await keepFollowing({ interrupted, note: context.note }, ask, (upgrade) => {
-    const text = progressText(upgrade);
-    // The copy of the store to which a controller returns is from the start of its upgrade.
-    if (text !== printed && !isReturning) context.progress(() => text);
-    isReturning ||= upgrade.status === 'rolling-back';
-    printed = text;
-    if (isReached(upgrade)) reached.abort(upgrade);
-  });
+  await keepFollowing(
+    { interrupted, note: context.note },
+    ask,
+    (upgrade) => {
+      const text = progressText(upgrade);
+      // The copy of the store to which a controller returns is from the start of its upgrade.
+      if (text !== printed && !isReturning) context.progress(() => text);
+      isReturning ||= upgrade.status === 'rolling-back';
+      printed = text;
+      if (isReached(upgrade)) reached.abort(upgrade);
+    },
+    { what: 'the upgrade', hint, awayMs },
+  );
   if (reached.signal.aborted) return reached.signal.reason as UpgradeView;
-  throw new ShoalError('watch-interrupted', 'Stopped watching; the upgrade continues', {
-    hint: 'To keep watching: shoal upgrade show --follow',
-  });
+  throw new ShoalError('watch-interrupted', 'Stopped watching; the upgrade continues', { hint });
 }

@@ -1,0 +1,95 @@
+import { setTimeout as delay } from 'node:timers/promises';
+import { isDeepStrictEqual } from 'node:util';
+import { type NetworkView, parseSpecAsync, type RolloutView, ShoalError } from '@shoal/common';
+import type { ControllerClient } from '../../client/client.js';
+import type { CommandContext } from '../../terminal/context.js';
+import { printable } from '../../terminal/output/text.js';
+
+type Context = Pick<CommandContext, 'interrupted' | 'progress'>;
+type Client = Pick<ControllerClient, 'call'>;
+
+const turningOn: Readonly<Record<string, string>> = {
+  off: 'waiting to try the tunnels',
+  trial: 'trying the tunnels',
+  moved: 'moving the traffic into the tunnels',
+  on: 'waiting for all nodes to refuse plain text',
+};
+const turningOff: Readonly<Record<string, string>> = {
+  on: 'waiting to accept plain text again',
+  moved: 'accepting plain text again',
+  trial: 'moving the traffic out of the tunnels',
+  off: 'removing the tunnels',
+};
+
+function stateText({ encryption, phase, isSettled }: NetworkView): string {
+  if (encryption === 'wireguard')
+    return isSettled
+      ? 'Traffic between nodes is encrypted.'
+      : `Not encrypted yet: ${turningOn[phase] ?? phase}.`;
+  if (!isSettled) return `Turning encryption off: ${turningOff[phase] ?? phase}.`;
+  return encryption === 'external'
+    ? 'The spec says that your own network encrypts the traffic between nodes.'
+    : "Shoal doesn't encrypt the traffic between nodes.";
+}
+
+export const stateLines = (view: NetworkView): string =>
+  [stateText(view), ...view.obstacles.map((text) => `  ${printable(text)}`)].join('\n');
+
+/** A phase takes seconds, but the first one installs packages. */
+const phaseMs = 300_000;
+
+/**
+ * Waits until encryption is completely on or off, also while the controller restarts.
+ * @param limit `timeoutMs`: for all of it; `phaseMs`: for each phase
+ * @throws ShoalError `deadline_exceeded` with the obstacle, `unavailable` on interruption
+ */
+export async function followNetwork(
+  context: Context,
+  client: Client,
+  limit: { readonly timeoutMs: number } | { readonly phaseMs: number },
+): Promise<NetworkView> {
+  const signal = context.interrupted;
+  const limitMs = 'phaseMs' in limit ? limit.phaseMs : limit.timeoutMs;
+  let [since, phase, printed] = [performance.now(), '', ''];
+  do {
+    const view = await client.call('network.get', {}).catch((error: unknown) => {
+      if (ShoalError.from(error).code !== 'unavailable') throw error;
+    });
+    if (view?.isSettled) return view;
+    if ('phaseMs' in limit && view && view.phase !== phase) [since, phase] = [performance.now(), view.phase];
+    const text = view ? stateLines(view) : 'The controller is unreachable. Waiting for it ...';
+    if (text !== printed) context.progress(() => `${text}\n`);
+    printed = text;
+    await delay(500, undefined, { signal }).catch(() => {});
+  } while (!signal.aborted && performance.now() - since < limitMs);
+  const hint = 'It continues by itself. To keep watching: shoal network --wait';
+  if (signal.aborted) throw new ShoalError('watch-interrupted', 'Stopped watching', { hint });
+  const text = `Stopped watching after ${limitMs / 1000} s. ${printed.replaceAll('\n ', '')}`;
+  throw new ShoalError('wait-timeout', text, { hint });
+}
+
+/** The tunnel's phases only begin with a rollout, and outlast it. Without `rollout`, it waits whoever changed the setting. */
+export async function awaitEncryption(
+  context: Context,
+  client: Client,
+  rollout?: Pick<RolloutView, 'revision' | 'from'>,
+): Promise<void> {
+  const view = await client.call('network.get', {}).catch((error: unknown) => {
+    // Whoever may not see the network can't have changed it.
+    if (ShoalError.from(error).code !== 'permission_denied') throw error;
+  });
+  if (view === undefined || view.isSettled) return;
+  if (rollout !== undefined && !(await changesNetwork(client, rollout))) return;
+  const settled = await followNetwork(context, client, { phaseMs });
+  context.progress(() => `${stateText(settled)}\n`);
+}
+
+/** A tunnel that is stuck must not fail another team's release. */
+async function changesNetwork(client: Client, { revision, from }: Pick<RolloutView, 'revision' | 'from'>) {
+  const networkOf = async (number: number) =>
+    number === 0
+      ? undefined
+      : (await parseSpecAsync((await client.call('revision.get', { number })).spec, `revision ${number}`))
+          .network;
+  return !isDeepStrictEqual(await networkOf(revision), await networkOf(from));
+}
