@@ -24,20 +24,24 @@ test('npm installs the command from a git address or a tarball, and its demo wor
   const directory = await temporaryDirectory(t);
   const sources = {
     'git address': () => `git+file://${root}`,
+    'git address, globally': () => `git+file://${root}`,
     tarball: () => pack(directory),
   };
   for (const [name, source] of Object.entries(sources)) {
-    await t.test(name, { skip: name === 'git address' && needs('git', 'git-clone') }, async (t) => {
+    await t.test(name, { skip: name !== 'tarball' && needs('git', 'git-clone') }, async (t) => {
       const [installed, empty] = [join(directory, name, 'installed'), join(directory, name, 'empty')];
       for (const path of [installed, empty]) await mkdir(path, { recursive: true });
       // Otherwise npm installs into a directory above that has packages.
       await writeFile(join(installed, 'package.json'), '{}');
-      await npm(installed, 'install', '--no-audit', '--no-fund', await source());
-      const proto = await readdir(join(installed, 'node_modules/shoal/dist/share/proto'), {
+      const [flags, modules, bin] = name.endsWith('globally')
+        ? [['--global', '--prefix', installed], 'lib/node_modules', 'bin']
+        : [[], 'node_modules', 'node_modules/.bin'];
+      await npm(installed, 'install', ...flags, '--no-audit', '--no-fund', await source());
+      const proto = await readdir(join(installed, modules, 'shoal/dist/share/proto'), {
         recursive: true,
       });
       t.ok(proto.includes('shoal/api/v1/specs.proto'), 'it has the .proto files');
-      await startDemo(t, empty, network, { program: join(installed, 'node_modules/.bin/shoal'), flags: [] });
+      await startDemo(t, empty, network, { program: join(installed, bin, 'shoal'), flags: [] });
       const page = await fetch(`http://${network}.1:8088/`);
       t.equal(await page.text(), 'Hello from Shoal.\n');
       const console = await fetch(`http://${network}.1:9897/`);
