@@ -246,7 +246,11 @@ async function clusterSchema(converter) {
   const { properties: options } = JSON.parse(
     JSON.stringify(common.callOptionsSchema, (key, value) => (key === 'expected' ? undefined : value)),
   );
-  Object.assign(defs.address.properties, options);
+  const primaryTls = {
+    const: true,
+    description: 'For PostgreSQL and Redis: the proxy encrypts and verifies.',
+  };
+  Object.assign(defs.address.properties, options, { tls: { anyOf: [options.tls, primaryTls] } });
   Object.assign(defs.address, {
     maxProperties: undefined,
     dependentRequired: Object.fromEntries(Object.keys(options).map((key) => [key, ['via']])),

@@ -1,6 +1,7 @@
 import type { ProxyTarget } from '@shoal/common';
 import { noPrimary } from './local-proxy.js';
-import { type PostgresqlTls, startTlsRules, tlsSection } from './postgresql-tls.js';
+import { startTlsRules } from './postgresql-tls.js';
+import { type TlsOptions, tlsProgram, tlsSection } from './proxy-tls.js';
 
 /** How long a new connection waits for a primary: longer than a failover with default settings. */
 const holdSeconds = 20;
@@ -17,7 +18,7 @@ export interface ProxyOptions {
   /** A file with the networks that may connect. Default: all. */
   readonly clients?: string | undefined;
   /** Default: the proxy passes everything through unchanged. */
-  readonly tls?: PostgresqlTls | undefined;
+  readonly tls?: TlsOptions | undefined;
 }
 
 /**
@@ -27,6 +28,11 @@ export interface ProxyOptions {
 export function haproxyConfig({ clients, tls }: ProxyOptions = {}): string {
   const admit = clients === undefined ? '' : `  tcp-request connection reject unless { src -f ${clients} }\n`;
   const entrance = `  bind fd@3\n${admit}`;
+  const toPrimary = tls?.isDirect
+    ? '  default_backend primary\n\nbackend primary\n'
+    : tls
+      ? startTlsRules
+      : '';
   // With TLS, each client's connection passes the proxy twice.
   return `# Written by Shoal. Changes are overwritten.
 global
@@ -34,7 +40,7 @@ global
   maxconn ${tls ? 16_100 : 8000}
   no strict-limits
   lua-load follow-primary.lua
-${tls ? '  lua-load postgresql-tls.lua\n' : ''}
+${tls ? `  lua-load ${tlsProgram(tls).name}\n` : ''}
 defaults
   timeout connect 3s
   timeout client 24d
@@ -45,7 +51,7 @@ ${tls ? tlsSection(tls, entrance, holdSeconds + 10) : ''}
 ${tls ? `frontend encrypted\n  bind unix@${tls.socket} mode 600\n` : `listen primary\n${entrance}`}  tcp-request inspect-delay ${holdSeconds + 5}s
   tcp-request content lua.await-primary
   tcp-request content reject unless { lua.primary -m str usable }
-${tls ? startTlsRules : ''}  srvtcpka-idle ${lostSeconds - 15}s
+${toPrimary}  srvtcpka-idle ${lostSeconds - 15}s
   srvtcpka-intvl 5s
   srvtcpka-cnt 3
   server primary 127.0.0.1:1

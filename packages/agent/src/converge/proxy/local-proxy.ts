@@ -9,7 +9,7 @@ export const proxyDirectory = (unit: string): string => `/etc/shoal-proxy/${unit
 
 /** A proxy on this host, through which one service reaches the primary of another. */
 export interface LocalProxy
-  extends WatchedProxy,
+  extends Omit<WatchedProxy, 'tls'>,
     Pick<ManifestAddress, 'nodes'>,
     NonNullable<ManifestAddress['proxy']> {
   /** The address for clients. */

@@ -1,28 +1,5 @@
-/** How a local proxy encrypts for PostgreSQL's clients. The decision "database URLs" explains why it does. */
-export interface PostgresqlTls {
-  /** The name that the server's certificate must have. */
-  readonly serverName: string;
-  /** The path of a Unix socket that the proxy may create. */
-  readonly socket: string;
-}
-
-/**
- * The section of `haproxy.cfg` that takes plain connections, and makes TLS connections to `socket`. `entrance`: its
- * lines that admit clients. `waitSeconds`: how long the other end may take to find a primary.
- */
-export function tlsSection(
-  { serverName, socket }: PostgresqlTls,
-  entrance: string,
-  waitSeconds: number,
-): string {
-  return `
-listen clients
-${entrance}  maxconn 8000
-  retries 0
-  timeout connect ${waitSeconds}s
-  log stdout format raw local0 info
-  option dontlognull
-  # As long as PostgreSQL waits for a login.
+/** The rules for plain connections of PostgreSQL's clients. The decision "database URLs" explains them. */
+export const clientRules = `  # As long as PostgreSQL waits for a login.
   tcp-request inspect-delay 60s
   # SSLRequest and GSSENCRequest
   tcp-request content lua.decline-encryption if { req.payload(0,8) -m bin 0000000804d2162f 0000000804d21630 }
@@ -33,16 +10,7 @@ ${entrance}  maxconn 8000
   tcp-request content reject unless { req.len ge 8 }
   tcp-response inspect-delay 60s
   tcp-response content lua.hide-channel-binding if { res.len gt 0 }
-.if version_atleast(2.5)
-  tcp-response content set-log-level silent
-  log-format "no connection to the primary (%ts): %[bc_err_str] %[ssl_bc_err_str]"
-.else
-  option dontlog-normal
-  log-format "a connection failed (%ts)"
-.endif
-  server tls unix@${socket} ssl verify required ca-file ca.pem verifyhost ${serverName}
 `;
-}
 
 /**
  * The end of the frontend behind `socket`, and the start of its backend. The handshake stays in the buffer until the
@@ -61,10 +29,8 @@ backend primary
   tcp-response content lua.begin-tls
 `;
 
-/** The file `postgresql-tls.lua`. It only sees the first messages of a connection. */
-export const postgresqlTls: string = String.raw`-- Written by Shoal. Changes are overwritten.
-
--- What has arrived, and isn't forwarded yet. HAProxy 2.5 renamed the function.
+/** The Lua actions of these rules. They only see the first messages of a connection. */
+export const postgresqlActions: string = String.raw`-- What has arrived, and isn't forwarded yet. HAProxy 2.5 renamed the function.
 local function input(channel)
     return (channel.data or channel.dup)(channel)
 end
@@ -98,19 +64,4 @@ core.register_action("hide-channel-binding", { "tcp-res" }, function(txn)
     txn.res:set(data:sub(1, at) .. string.pack(">I4I4", 8 + #mechanisms, 10) .. mechanisms .. data:sub(after))
 end)
 
-local function read_ca()
-    local file = io.open("ca.pem")
-    if not file then return end
-    local text = file:read("a")
-    file:close()
-    return text
-end
-
--- HAProxy only reads the CA when it starts. systemd starts it again, and holds new connections meanwhile.
-local loaded_ca = read_ca()
-core.register_task(function()
-    while (read_ca() or loaded_ca) == loaded_ca do core.msleep(1000) end
-    core.Info("restarting to load the renewed CA")
-    os.exit(0)
-end)
 `;

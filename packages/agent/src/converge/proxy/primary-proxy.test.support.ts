@@ -6,11 +6,12 @@ import { connect, createServer, type Server, type Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
+import type { ProxyTls } from '@shoal/common';
 import { ownNetwork } from '@shoal/common/testing/own-network';
 import { until } from '@shoal/common/testing/until';
 import type { Test } from 'tap';
 import { followPrimary, haproxyConfig, membersFile } from './haproxy-files.js';
-import { postgresqlTls } from './postgresql-tls.js';
+import { tlsProgram } from './proxy-tls.js';
 
 const network = await ownNetwork('127.93');
 let hosts = 0;
@@ -66,11 +67,11 @@ export interface RunningProxy {
   write(name: string, text: string): void;
 }
 
-/** `tls`: it encrypts for PostgreSQL, and trusts this CA in PEM. */
+/** `tls`: it encrypts, and trusts this CA in PEM. */
 export async function startProxy(
   t: Test,
   members: readonly Pick<Member, 'line'>[],
-  tls?: { readonly serverName: string; readonly ca: string },
+  tls?: ProxyTls & { readonly ca: string },
 ): Promise<RunningProxy> {
   const host = nextHost();
   const cwd = mkdtempSync(join(tmpdir(), 'shoal-proxy-'));
@@ -78,7 +79,7 @@ export async function startProxy(
   const config = haproxyConfig({ tls: tls && { ...tls, socket: join(cwd, 'primary.sock') } });
   write('haproxy.cfg', config.replace('fd@3', `${host}:9893`).replace('fd@4', `${host}:9892`));
   write('follow-primary.lua', followPrimary);
-  write('postgresql-tls.lua', postgresqlTls);
+  if (tls) write(tlsProgram(tls).name, tlsProgram(tls).text);
   write('ca.pem', tls?.ca ?? '');
   write('members', members.map(({ line }) => line).join(''));
   const child = spawn('haproxy', ['-db', '-f', 'haproxy.cfg'], { cwd });

@@ -4,7 +4,7 @@ import type { WatchedProxy } from '../model/rendered.js';
 import { callsLog, callsSteps } from './calls-steps.js';
 import { followPrimary, haproxyConfig, membersFile } from './haproxy-files.js';
 import { type LocalProxy, localProxies, proxyDirectory, proxyUnitPrefix } from './local-proxy.js';
-import { postgresqlTls } from './postgresql-tls.js';
+import { tlsProgram } from './proxy-tls.js';
 
 type Step = ManifestService['steps'][number];
 
@@ -81,8 +81,9 @@ function stepsOf(proxy: LocalProxy, client: string, hosts: readonly string[], ca
     clients: bridged && clientsOf(proxy),
     tls: tls && { ...tls, socket: `/run/${socketDirectoryOf(proxy)}/primary.sock` },
   });
-  const others = tls
-    ? [file('ca', `${directory}/ca.pem`, ca), file('tls', `${directory}/postgresql-tls.lua`, postgresqlTls)]
+  const program = tls && tlsProgram(tls);
+  const others = program
+    ? [file('ca', `${directory}/ca.pem`, ca), file('tls', `${directory}/${program.name}`, program.text)]
     : [file('older', `${directory}/haproxy-2.2.cfg`, config.replace(/^ *srvtcpka-.*\n/gm, ''))];
   const running = { type: 'unit', enabled: true, state: 'started' } as const;
   return [

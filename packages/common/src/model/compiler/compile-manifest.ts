@@ -24,9 +24,9 @@ import { callOf } from '../references/calls.js';
 import { certificateReferences } from '../references/certificate-references.js';
 import {
   type DatabaseReference,
-  databaseLogin,
   databaseMistakes,
   databasesAmong,
+  databaseUser,
   type PlacedDatabase,
   withDatabaseUrls,
 } from '../references/database-urls.js';
@@ -35,6 +35,7 @@ import { joinedTextsAmong } from '../references/joined-texts.js';
 import { signingKeyReferences } from '../references/key-references.js';
 import { isBridged, proxyTarget } from '../references/local-proxy.js';
 import { parameterMistakes } from '../references/parameters.js';
+import { proxyTls } from '../references/proxy-tls.js';
 import { speaksHttp } from '../references/speaks-http.js';
 import { healthHeaders, proxiedSites } from '../routing/forwarding.js';
 import type { BalancerParams } from '../routing/sites.js';
@@ -98,7 +99,7 @@ export function compileManifest(sources: ManifestSources, known: ServiceEntries 
     }
     const resolved = resolveParams(blueprint, withBackendPort(service, spec, blueprints), node);
     const databases = databasesAmong(parameterPlaces(blueprint, resolved));
-    const userOf = (reference: DatabaseReference) => databaseLogin(reference, spec, blueprints)?.user;
+    const userOf = (reference: DatabaseReference) => databaseUser(reference, spec, blueprints);
     const params = withImpliedCalls(blueprint, withDatabaseUrls(resolved, databases, userOf));
     for (const { message } of databases.flatMap((one) => databaseMistakes(one, spec, blueprints)))
       problems.push({ message: `services.${name}: ${message}` });
@@ -196,7 +197,7 @@ function placeTexts(
   });
   const addresses = references
     .filter((one) => !isCall(one, spec, blueprints))
-    .map(({ path, name, key, via }): ManifestAddress => {
+    .map(({ path, name, key, via, tls: isAsked }): ManifestAddress => {
       const { nodes = [], blueprint = '' } = spec.services[name] ?? {};
       const port = key === 'address' ? mainPort(spec, name, blueprints) : undefined;
       const hasPrimary = blueprints.get(blueprint)?.health?.primary !== undefined;
@@ -204,9 +205,9 @@ function placeTexts(
       const targets = Array.isArray(nodes) ? nodes.filter((node) => !voters.includes(node)) : nodes;
       const address = { path, service: name, nodes: targets, ...(port && { port }) };
       const target = via === undefined ? undefined : proxyTarget(spec, name, blueprints);
-      const url = databases.find((one) => isDeepStrictEqual(one.path, path.slice(0, -2)));
-      const { serverName } = (url && databaseLogin(url.reference, spec, blueprints)) ?? {};
-      const options = { ...(bridged && { bridged }), ...(serverName && { tls: { serverName } }) };
+      const isInUrl = databases.some((one) => isDeepStrictEqual(one.path, path.slice(0, -2)));
+      const tls = (isAsked || isInUrl) && proxyTls(name, spec, blueprints);
+      const options = { ...(bridged && { bridged }), ...(tls && { tls }) };
       if (target) return { ...address, proxy: { ...target, ...options } };
       return { ...address, ...(hasPrimary && { primary: true }) };
     });

@@ -67,9 +67,16 @@ export interface ManifestAddress {
   /** In place of `primary`: the address is that of a local proxy. `bridged`: for a container with its own network. */
   readonly proxy?: ProxyTarget & {
     readonly bridged?: true;
-    /** Its clients speak PostgreSQL's protocol in plain text. It encrypts, and verifies this name with the cluster's CA. */
-    readonly tls?: { readonly serverName: string };
+    readonly tls?: ProxyTls;
   };
+}
+
+/** The clients of a local proxy send plain text, and the proxy encrypts. */
+export interface ProxyTls {
+  /** The name that the server's certificate must have. The cluster's CA must have issued it. */
+  readonly serverName: string;
+  /** The server expects TLS from the first byte, as Redis does. Absent: it is PostgreSQL, which must agree first. */
+  readonly isDirect?: true;
 }
 
 /** The port of a service, and where each of its nodes answers over HTTP whether it is the primary. */

@@ -19,6 +19,8 @@ export interface AddressReference {
   readonly key: 'address' | 'host';
   /** `proxy` in a valid spec. Absent: it leads directly to a node. */
   readonly via?: string;
+  /** The proxy to a primary does the TLS. */
+  readonly tls?: true;
   /** The other keys beside `via`. Only `addressMistakes` checks them. */
   readonly options?: CallOptions;
   /** The spec only has the service's name at `path`. See `impliedCalls`. */
@@ -30,7 +32,9 @@ export interface AddressReference {
 /** The reference that a value is, if its place allows one. */
 export function addressReference(value: unknown, path: DocumentPath): AddressReference | undefined {
   if (!isMapping(value) || 'database' in value) return undefined;
-  const { via, address, host, ...options } = value;
+  const { via, address, host, ...others } = value;
+  const { tls, ...withoutTls } = others;
+  const options = tls === true ? withoutTls : others;
   const name = address ?? host;
   const hasOptions = Object.keys(options).length > 0;
   const isAmbiguous = address !== undefined && host !== undefined;
@@ -40,6 +44,7 @@ export function addressReference(value: unknown, path: DocumentPath): AddressRef
     name,
     key: address === undefined ? 'host' : 'address',
     ...(via !== undefined && { via: typeof via === 'string' ? via : JSON.stringify(via) }),
+    ...(tls === true && { tls }),
     ...(hasOptions && { options }),
   };
 }

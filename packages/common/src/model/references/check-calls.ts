@@ -82,6 +82,8 @@ export function optionMistakes(
   if (mistakes.length > 0) return mistakes;
   const at = (key: string, message: string) => [{ path: [...path, key], message }];
   const [first = ''] = Object.keys(options);
+  if (hasPrimary && first === 'tls')
+    return at(first, `Shoal knows the name and the CA of "${name}"; write "tls: true"`);
   if (hasPrimary)
     return at(
       first,

@@ -9,6 +9,7 @@ import { callOf } from './calls.js';
 import { callMistakes, optionMistakes, type ReferenceFinding } from './check-calls.js';
 import { databaseMistakes } from './database-urls.js';
 import { proxyTarget } from './local-proxy.js';
+import { proxyTls } from './proxy-tls.js';
 
 /** References to addresses that can't be resolved. */
 export function addressMistakes(
@@ -17,7 +18,7 @@ export function addressMistakes(
   blueprints: BlueprintSet,
 ): ReferenceFinding[] {
   const mistakes = addressReferences(service, blueprints).flatMap((reference) => {
-    const { path, name, key, via, isImplied, database } = reference;
+    const { path, name, key, via, isImplied, database, tls } = reference;
     const inDatabase = database ? databaseMistakes({ path, reference: database }, spec, blueprints) : [];
     if (inDatabase.length > 0) return inDatabase;
     const found = (message: string, at: string = key) => [
@@ -36,6 +37,12 @@ export function addressMistakes(
     const hasPrimary = blueprints.get(pinned)?.health?.primary !== undefined;
     if (isImplied && hasPrimary)
       return found(`service "${name}" has a primary, so calls can't be spread over its instances`);
+    if (tls && proxyTls(name, spec, blueprints) === undefined)
+      return found(
+        `"tls: true" is for PostgreSQL and Redis. For "${name}", write tls: { serverName: NAME, ca: cluster }`,
+        'tls',
+      );
+    if (tls && via === undefined) return found('"tls" needs "via: proxy" beside it', 'tls');
     const inOptions = optionMistakes(reference, hasPrimary);
     if (inOptions.length > 0) return inOptions;
     if (via !== undefined) {

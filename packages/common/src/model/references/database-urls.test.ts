@@ -37,7 +37,7 @@ const app = (environment: object, command: unknown[] = ['shop']) => ({
 
 /** A spec that has passed the checks, and what n1 gets of it. */
 async function checked(services: object) {
-  const create = { certificates: { db: { hosts: ['db.internal'] } } };
+  const create = { certificates: { db: { hosts: ['db.internal'] }, cache: { hosts: ['redis.internal'] } } };
   const text = JSON.stringify({ cluster: 'c', create, services: { db, ...services } });
   const [written, document] = [parseSpec(text, 's.yaml'), parseYaml(text, 's.yaml')];
   const nodes = [node, { name: 'n2', site: 's' }];
@@ -115,6 +115,37 @@ t.test('a reference that would yield no working URL is refused', async (t) => {
   ];
   for (const [reference, message] of mistakes)
     await t.rejects(checked({ shop: app({ URL: reference }) }), { message }, JSON.stringify(reference));
+});
+
+const cache = {
+  blueprint: 'redis',
+  nodes: ['n2'],
+  params: { certificate: { certificate: 'cache' }, password: { secret: 'other' } },
+};
+
+t.test('an address with "tls: true" leads to a proxy that encrypts, also within a text', async (t) => {
+  const environment = {
+    PGHOST: { host: 'db', via: 'proxy', tls: true },
+    LINE: { text: ['HOST = ', { address: 'db', via: 'proxy', tls: true }] },
+    REDIS_HOST: { host: 'cache', via: 'proxy', tls: true },
+  };
+  const [shop] = (await checked({ cache, shop: app(environment) })).services;
+  t.strictSame(Object.fromEntries(shop?.addresses?.map(({ path, proxy }) => [path[1], proxy?.tls]) ?? []), {
+    PGHOST: { serverName: 'db.internal' },
+    REDIS_HOST: { serverName: 'redis.internal', isDirect: true },
+    LINE: { serverName: 'db.internal' },
+  });
+});
+
+t.test('"tls" is refused where it would encrypt nothing', async (t) => {
+  const mistakes: [object, RegExp][] = [
+    [{ host: 'db', tls: true }, /needs "via: proxy"/],
+    [{ host: 'db', via: 'proxy', tls: { serverName: 'db.internal' } }, /write "tls: true"/],
+    [{ host: 'db', via: 'proxy', tls: true, port: 1 }, /"port" is only for calls/],
+    [{ host: 'api', via: 'proxy', tls: true }, /is for PostgreSQL and Redis/],
+  ];
+  for (const [reference, message] of mistakes)
+    await t.rejects(checked({ api: app({}), shop: app({ HOST: reference }) }), { message });
 });
 
 t.test('variables with the same names are no reference', async (t) => {

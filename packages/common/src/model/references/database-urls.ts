@@ -73,27 +73,26 @@ export function databasesAmong(places: readonly SchemaPlace[]): PlacedDatabase[]
   );
 }
 
-/** The parameters of a PostgreSQL service; undefined for any other service. */
-function serverOf(name: string, { services }: Services, blueprints: BlueprintSet) {
+/** The parameter `databases` of a PostgreSQL service; undefined for any other service. */
+function databasesOf(name: string, { services }: Services, blueprints: BlueprintSet) {
   const service = Object.hasOwn(services, name) ? services[name] : undefined;
   const blueprint = service && blueprints.get(service.blueprint);
   if (!blueprint || kindOf(blueprint) !== 'sql-database') return undefined;
   const { hostname, databases } = resolveEachLayer(blueprint, service)[0]?.params ?? {};
-  return typeof hostname === 'string' && isMapping(databases) ? { hostname, databases } : undefined;
+  return typeof hostname === 'string' && isMapping(databases) ? databases : undefined;
 }
 
-/** The user whose password the reference has, and the name in the server's certificate; undefined: it has a mistake. */
-export function databaseLogin(
+/** The user whose password the reference has; undefined: it has a mistake. */
+export function databaseUser(
   { database, service, password }: DatabaseReference,
   spec: Services,
   blueprints: BlueprintSet,
-): { readonly user: string; readonly serverName: string } | undefined {
-  const server = serverOf(service, spec, blueprints);
-  const entry = server?.databases[database];
-  if (server === undefined || !isMapping(entry)) return undefined;
+): string | undefined {
+  const entry = databasesOf(service, spec, blueprints)?.[database];
+  if (!isMapping(entry)) return undefined;
   const users = { password: database, secondPassword: `${database}-2` };
   const [, user] = Object.entries(users).find(([key]) => isDeepStrictEqual(entry[key], password)) ?? [];
-  return user === undefined ? undefined : { user, serverName: server.hostname };
+  return user;
 }
 
 /** Why a reference yields no URL. */
@@ -111,15 +110,15 @@ export function databaseMistakes(
       ['service'],
       `unknown service "${service}"${meantOrKnown(service, Object.keys(spec.services))}`,
     );
-  const server = serverOf(service, spec, blueprints);
-  if (server === undefined) return at(['service'], `service "${service}" isn't a PostgreSQL service`);
-  const names = Object.keys(server.databases);
+  const databases = databasesOf(service, spec, blueprints);
+  if (databases === undefined) return at(['service'], `service "${service}" isn't a PostgreSQL service`);
+  const names = Object.keys(databases);
   if (!names.includes(database))
     return at(
       ['database'],
       `service "${service}" has no database "${database}"${meantOrKnown(database, names)}`,
     );
-  if (databaseLogin(reference, spec, blueprints) === undefined)
+  if (databaseUser(reference, spec, blueprints) === undefined)
     return at(
       ['password'],
       `expected the same secret as in "password" or "secondPassword" of services.${service}.params.databases.${database}`,
