@@ -245,7 +245,11 @@ variables:
   surgeUnit: shoal-surge-{{ service.name }}.service
   prepareUnit: shoal-prepare-{{ service.name }}.service
   unitFile: /etc/systemd/system/{{ unit }}
-  account: "{% if params.user == '' %}app-{{ service.name }}{% else %}{{ params.user }}{% endif %}"
+  # The same as `applicationUser`.
+  account: |-
+    {%- if params.user != '' -%}{{ params.user }}
+    {%- elsif service.name.size <= 28 -%}app-{{ service.name }}
+    {%- else -%}app-{{ service.name | slice: 0, 19 }}_{{ service.name | sha256 | slice: 0, 8 }}{%- endif -%}
   config: /etc/shoal-app/{{ service.name }}
   home: /var/lib/shoal-app/{{ service.name }}
   dataOwner: "{{ params.dataOf | default: service.name }}"
@@ -286,7 +290,12 @@ steps:
     path: "{{ service.directory }}/requirements"
     content: "The blueprint app needs the supervisor systemd.\n"
     validate: [sh, -c, 'test "$0" = systemd || { cat "$1"; exit 1; }', "{{ supervisor }}", "{{ staged }}"]
-  - { id: user, type: user, name: "{{ account }}", system: true }
+  - id: user
+    type: user
+    name: "{{ account }}"
+    system: true
+    # Some programs look their home up in the user's entry. A worker may be the first service of its user.
+    defaultHome: /var/lib/shoal-app/{{ dataOwner }}
 
   - { id: presets, type: directory, path: /etc/systemd/system-preset, when: params.package != '' }
   # The package's own unit would start the program without its settings, and take its port.

@@ -176,7 +176,7 @@ steps:
     path: "{{ service.directory }}/requirements"
     content: "The blueprint oauth2-proxy needs the supervisor systemd.\n"
     validate: [sh, -c, 'test "$0" = systemd || { cat "$1"; exit 1; }', "{{ supervisor }}", "{{ staged }}"]
-  - { id: user, type: user, name: oauth2-proxy, system: true }
+  - { id: user, type: user, name: oauth2-proxy, system: true, defaultHome: /nonexistent }
 
   - { id: releases, type: directory, path: "{{ releases }}", when: format != '' }
   - { id: release, type: directory, path: "{{ release }}", when: format != '' }

@@ -83,6 +83,7 @@ steps[].user.uid: "The user's id. Default: the next free one."
 steps[].user.group: "Name of the primary group. Default: one with the user's name."
 steps[].user.groups: The user's supplementary groups.
 steps[].user.home: Path of the home directory. The step doesn't create it.
+steps[].user.defaultHome: Home of a new user, or of one without a login whose /home/NAME doesn't exist. Other users keep theirs.
 steps[].user.shell: { description: Login shell of a new user., default: /usr/sbin/nologin }
 steps[].download.type: Downloads a file, and verifies its checksum.
 steps[].download.url: The http or https URL of the file; a template.

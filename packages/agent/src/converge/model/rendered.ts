@@ -79,6 +79,7 @@ export interface RenderedUser extends RenderedBase {
   readonly group?: string;
   readonly groups: readonly string[];
   readonly home?: string;
+  readonly defaultHome?: string;
   readonly shell?: string;
   readonly system: boolean;
 }

@@ -28,7 +28,7 @@ export function renderGroup(step: GroupStep): RenderedGroup {
 
 /** Renders a user step. */
 export async function renderUser(step: UserStep, renderer: Renderer): Promise<RenderedUser> {
-  const { id, uid, group, groups = [], home, shell, system = false } = step;
+  const { id, uid, group, groups = [], home, defaultHome, shell, system = false } = step;
   const expected = "a user's name of up to 32 characters";
   const name = nameMatching(ownerPattern, expected, await renderer.text(step.name, `${id}.name`));
   return {
@@ -39,6 +39,9 @@ export async function renderUser(step: UserStep, renderer: Renderer): Promise<Re
     ...(group === undefined ? {} : { group }),
     groups,
     ...(home === undefined ? {} : { home: accountPath(await renderer.text(home, `${id}.home`)) }),
+    ...(defaultHome === undefined
+      ? {}
+      : { defaultHome: accountPath(await renderer.text(defaultHome, `${id}.defaultHome`)) }),
     ...(shell === undefined ? {} : { shell: accountPath(await renderer.text(shell, `${id}.shell`)) }),
     system,
   };

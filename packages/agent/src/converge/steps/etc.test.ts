@@ -1,4 +1,5 @@
 import { execFileSync, spawn } from 'node:child_process';
+import { once } from 'node:events';
 import { existsSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Step } from '@shoal/common';
@@ -78,6 +79,40 @@ if (!hasOwnEtc) {
     t.equal(await undoGroup(), 'group shoal-t-web removed');
     t.equal(await undoGroup(), "group shoal-t-web doesn't exist");
     t.equal(accounts(), before);
+  });
+
+  t.test('a user without a home gets the default, even while a process of theirs runs', async (t) => {
+    const remove = await converge(user, context);
+    const before = accounts();
+    const child = spawn('sleep', ['600'], { uid: Number(entry('passwd', user.name).split(':')[2]) });
+    t.teardown(() => child.kill());
+    const home = `/var/lib/a b&c'\\d`;
+    t.equal(
+      await difference({ ...user, defaultHome: home }, context),
+      `user ${user.name}: home /home/${user.name} -> ${home}`,
+    );
+    const undo = await converge({ ...user, defaultHome: home }, context);
+    t.equal(accounts(), before.replace(`/home/${user.name}`, home));
+    t.equal(await difference({ ...user, defaultHome: '/var/lib/other' }, context), '', 'the first one stays');
+    t.equal(await undo(), `user ${user.name} restored`);
+    t.equal(accounts(), before);
+    child.kill();
+    await once(child, 'exit');
+    await remove();
+  });
+
+  t.test('a default home goes to a new user, but not to one who has a home or a login', async (t) => {
+    const wanted = { ...user, defaultHome: '/var/lib/default' };
+    for (const [first, home] of [
+      [wanted, '/var/lib/default'],
+      [{ ...user, home: '/srv/own' }, '/srv/own'],
+      [{ ...user, shell: '/bin/sh' }, `/home/${user.name}`],
+    ] as const) {
+      const remove = await converge(first, context);
+      t.equal(await difference(wanted, context), '');
+      t.equal(entry('passwd', user.name).split(':')[5], home);
+      await remove();
+    }
   });
 
   t.test('a user without more is of a group of that name, which goes with it', async (t) => {

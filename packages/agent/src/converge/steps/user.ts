@@ -4,6 +4,7 @@ import { StepError } from '../../host/step-error.js';
 import { holds, mustRun, type StepHandler, type UndoContext } from '../context/step-handler.js';
 import type { RenderedUser } from '../model/rendered.js';
 import { findGroup, findUser, groupsOf, type UserEntry } from './accounts.js';
+import { editHome, isHomeless, noLogin } from './user-home.js';
 
 /** What undoing a user step needs. */
 export interface UserUndo {
@@ -21,6 +22,8 @@ interface Account {
   readonly shell: string;
   /** Groups that list the user as a member. */
   readonly groups: readonly string[];
+  /** The home didn't exist, so the step may have replaced it while the user had processes. */
+  readonly isHomeless?: true;
 }
 
 const timeoutMs = 60_000;
@@ -49,7 +52,12 @@ export const userHandler: StepHandler<RenderedUser, UserUndo> = {
     const { gid: groupBefore = null } = (await findGroup(name, ask)) ?? {};
     if (found === undefined) return { name, before: null, groupBefore };
     const { gid, home, shell } = found;
-    return { name, before: { gid, home, shell, groups: await groupsOf(name, ask) }, groupBefore };
+    const before = { gid, home, shell, groups: await groupsOf(name, ask) };
+    return {
+      name,
+      before: (await isHomeless(found)) ? { ...before, isHomeless: true } : before,
+      groupBefore,
+    };
   },
 
   async apply(step, context) {
@@ -59,8 +67,9 @@ export const userHandler: StepHandler<RenderedUser, UserUndo> = {
       await mustRun(context.run, ['useradd', ...(await newOptions(step, context.ask)), name], { timeoutMs });
       return `user ${name} added`;
     }
-    const { options } = await changesTo(step, found, context.ask);
-    await mustRun(context.run, ['usermod', ...options, name], { timeoutMs });
+    const { options, firstHome } = await changesTo(step, found, context.ask);
+    if (firstHome !== undefined) await editHome(name, firstHome, context.run, timeoutMs);
+    if (options.length > 0) await mustRun(context.run, ['usermod', ...options, name], { timeoutMs });
     return `user ${name} changed`;
   },
 
@@ -77,7 +86,7 @@ export const userHandler: StepHandler<RenderedUser, UserUndo> = {
 };
 
 async function newOptions(step: RenderedUser, ask: RunCommand): Promise<readonly string[]> {
-  const { name, uid, group, groups, home, shell = '/usr/sbin/nologin', system } = step;
+  const { name, uid, group, groups, home = step.defaultHome, shell = noLogin, system } = step;
   const primary = group ?? ((await findGroup(name, ask)) === undefined ? undefined : name);
   return [
     '--no-create-home',
@@ -91,12 +100,16 @@ async function newOptions(step: RenderedUser, ask: RunCommand): Promise<readonly
   ];
 }
 
-/** Differences of an existing user, as options for usermod(8) and for people. */
+/** Differences of an existing user, as options for usermod(8) and for people. `firstHome`: for a user without one. */
 async function changesTo(
   step: RenderedUser,
   found: UserEntry,
   ask: RunCommand,
-): Promise<{ readonly options: readonly string[]; readonly differences: readonly string[] }> {
+): Promise<{
+  readonly options: readonly string[];
+  readonly differences: readonly string[];
+  readonly firstHome: string | undefined;
+}> {
   const options: string[] = [];
   const differences: string[] = [];
   const primary = await findGroup(found.gid, ask);
@@ -104,7 +117,10 @@ async function changesTo(
     options.push('--gid', step.group);
     differences.push(`group ${primary?.name ?? found.gid} -> ${step.group}`);
   }
-  for (const field of ['home', 'shell'] as const) {
+  const home = step.home ?? step.defaultHome;
+  const firstHome = home !== undefined && home !== found.home && (await isHomeless(found)) ? home : undefined;
+  if (firstHome !== undefined) differences.push(`home ${found.home} -> ${firstHome}`);
+  for (const field of firstHome === undefined ? (['home', 'shell'] as const) : (['shell'] as const)) {
     const wanted = step[field];
     if (wanted === undefined || wanted === found[field]) continue;
     options.push(`--${field}`, wanted);
@@ -116,7 +132,7 @@ async function changesTo(
     options.push('--append', '--groups', missing.join(','));
     differences.push(`added to ${missing.join(', ')}`);
   }
-  return { options, differences };
+  return { options, differences, firstHome };
 }
 
 async function restore(
@@ -126,13 +142,14 @@ async function restore(
   context: UndoContext,
 ): Promise<string> {
   const groups = await groupsOf(name, context.ask);
+  const isEdited = before.isHomeless === true && found.home !== before.home;
+  if (isEdited) await editHome(name, before.home, context.run, timeoutMs);
   const options = [
     ...(found.gid === before.gid ? [] : ['--gid', String(before.gid)]),
-    ...(found.home === before.home ? [] : ['--home', before.home]),
+    ...(found.home === before.home || isEdited ? [] : ['--home', before.home]),
     ...(found.shell === before.shell ? [] : ['--shell', before.shell]),
     ...(groups.join() === before.groups.join() ? [] : ['--groups', before.groups.join(',')]),
   ];
-  if (options.length === 0) return `user ${name} is unchanged`;
-  await mustRun(context.run, ['usermod', ...options, name], { timeoutMs });
-  return `user ${name} restored`;
+  if (options.length > 0) await mustRun(context.run, ['usermod', ...options, name], { timeoutMs });
+  return isEdited || options.length > 0 ? `user ${name} restored` : `user ${name} is unchanged`;
 }

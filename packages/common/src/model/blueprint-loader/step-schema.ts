@@ -98,6 +98,7 @@ const user: JsonSchema = {
   group: owner,
   groups: { type: 'array', items: owner, uniqueItems: true },
   home: path,
+  defaultHome: path,
   shell: path,
   system: { type: 'boolean' },
 };

@@ -90,6 +90,11 @@ export interface UserStep extends StepBase {
   readonly groups?: readonly string[];
   /** Template for an absolute path. The directory isn't created. Default: the system's. */
   readonly home?: string;
+  /**
+   * Template for the home of a user who has none: a new one, or a local one without a login whose /home/NAME doesn't
+   * exist. Other users keep theirs. `home` overrides it.
+   */
+  readonly defaultHome?: string;
   /** Absolute. Default for a new user: `/usr/sbin/nologin`. */
   readonly shell?: string;
   /** Whether to use an id from the range of system users. Default: false. */

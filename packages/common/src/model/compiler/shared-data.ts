@@ -2,6 +2,7 @@ import { isMapping } from '../../base/config/is-mapping.js';
 import type { Blueprint } from '../blueprint/blueprint.js';
 import type { BlueprintSet } from '../blueprint/blueprint-set.js';
 import { kindOf } from '../blueprint/kind.js';
+import { applicationUser } from '../spec/application-user.js';
 import type { Params, Spec } from '../spec/spec.js';
 import { paramsOf, withCertificate, withNeed, withParams } from './spec-edits.js';
 
@@ -45,7 +46,7 @@ function withOwnCertificate(spec: Spec, files: string): Spec {
 }
 
 function accountOf(spec: Spec, application: string): string {
-  return String(paramsOf(spec, application)['user'] || `app-${application}`);
+  return String(paramsOf(spec, application)['user'] || applicationUser(application));
 }
 
 function withFolder(spec: Spec, files: string, name: string): Spec {

@@ -118,6 +118,7 @@ export const releasedFaults: Readonly<Record<'data' | 'security' | 'other', read
     ['openldap', '1.0.0', '1.1.0', 'an imported administrator keeps the old password'],
   ],
   other: [
+    ['app', '1.0.0', '1.3.0', "its user's entry names a home in /home, which the program may not read"],
     ['blocklist', '1.0.0', '1.1.0', "Python 3.10 ignores HAProxy's log"],
     ['files', '1.0.0', '1.1.0', "the program doesn't start on Python 3.10"],
     ['haproxy', '1.0.0', '1.7.0', "a POST that its backend doesn't answer can run twice, and isn't logged"],
@@ -139,6 +140,7 @@ export const releasedFaults: Readonly<Record<'data' | 'security' | 'other', read
     ['nginx-lb', '1.1.0', '1.5.0', "logrotate can't make it reopen its logs on Debian"],
     ['openldap', '1.0.0', '1.1.0', "the server doesn't start on Debian 13 or Python 3.10"],
     ['postgresql', '1.0.0', '1.2.0', 'a primary that accepts no connections counts as healthy'],
+    ['postgresql', '1.0.0', '1.4.0', 'a service such as db also collects the log of db-2 on the same node'],
     ['redis', '1.0.0', '1.1.0', "the program doesn't start on Python 3.10"],
   ],
 };

@@ -3,6 +3,7 @@ import type { Blueprint } from '../blueprint/blueprint.js';
 import type { BlueprintSet } from '../blueprint/blueprint-set.js';
 import { kindOf } from '../blueprint/kind.js';
 import { type NodePlace, resolveParams, runsOn } from '../manifest/resolve-params.js';
+import { applicationUser } from '../spec/application-user.js';
 import type { ServiceSpec, Spec } from '../spec/spec.js';
 
 /** Warns of applications that run as the user of another service on the same node. */
@@ -48,5 +49,5 @@ function usersOf(
   if (kindOf(blueprint) !== 'application')
     return [...new Set(blueprint.steps.flatMap((step) => (step.type === 'user' ? step.name : [])))];
   const { user } = resolveParams(blueprint, service, node);
-  return typeof user === 'string' ? [user || `app-${name}`] : [];
+  return typeof user === 'string' ? [user || applicationUser(name)] : [];
 }

@@ -5,6 +5,7 @@ import { hasEnoughProblems, problemsError } from '../../base/errors/problems.js'
 import type { Problem } from '../../base/errors/shoal-error.js';
 import type { BlueprintKind } from '../kinds/blueprint-kinds.js';
 import { releasedByName } from '../kinds/released-blueprints.js';
+import { applicationUser } from './application-user.js';
 import type { SizeBudget } from './size-budget.js';
 import type { Params, ParamValue, ServiceSpec, Spec } from './spec.js';
 
@@ -190,7 +191,9 @@ function inherit(
 /** A worker needs the same files as its application, and so the same user. */
 function dataOwner(name: string, { params = {} }: ServiceSpec): Params {
   const { dataPaths } = params;
-  return Array.isArray(dataPaths) && dataPaths.length > 0 ? { dataOf: name, user: `app-${name}` } : {};
+  return Array.isArray(dataPaths) && dataPaths.length > 0
+    ? { dataOf: name, user: applicationUser(name) }
+    : {};
 }
 
 function sets(layers: ServiceSpec['perNode'], key: string): boolean {
