@@ -12,6 +12,7 @@ export async function controllerFor(
     logger: Logger;
     gossipKeySettleMs?: number;
     http?: ControllerSettings['http'];
+    blueprints?: string[];
   },
 ): Promise<RunningController> {
   const { directory, network, logger, gossipKeySettleMs = 0 } = options;
@@ -22,6 +23,7 @@ export async function controllerFor(
       http: { listen: `${network}.1:0`, ...options.http },
       grpc: { listen: `${network}.1:0` },
       gossip: { listen: `${network}.1:9896` },
+      blueprints: options.blueprints ?? [],
     },
     logger,
     gossipKeySettleMs,

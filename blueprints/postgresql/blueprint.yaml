@@ -383,7 +383,7 @@ metrics:
   - { type: prometheus, url: "{{ monitor }}/metrics" }
 
 logs:
-  - { source: postgresql, file: "/var/log/postgresql/{{ service.name }}-*.log", bounded: true }
+  - { source: postgresql, file: "/var/log/postgresql/{{ service.name }}_*.log", bounded: true }
   - { source: patroni, unit: "{{ unit }}.service" }
   - { source: etcd, unit: "{{ unit }}-etcd.service" }
   - { source: monitor, unit: "{{ unit }}-monitor.service" }

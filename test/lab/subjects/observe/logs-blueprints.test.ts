@@ -94,7 +94,7 @@ const sources: readonly (readonly [string, string, string, string, string?])[] =
   ['store', 'cache', 'sentinel', 'redis-cache-sentinel'],
   ['store', 'shared', 'syncthing', 'files-shared'],
   ['db', 'cache-client', 'tunnel', 'redis-client-cache-client'],
-  ['db', 'db', 'postgresql', 'postgresql-db', files('/var/log/postgresql/db-')],
+  ['db', 'db', 'postgresql', 'postgresql-db', files('/var/log/postgresql/db_')],
   ['db', 'db', 'patroni', 'postgresql-db'],
   ['box', 'app', 'stdout', 'shoal-container-app', 'journalctl -aqo cat PRIORITY=6 -t shoal-container-app'],
 ];

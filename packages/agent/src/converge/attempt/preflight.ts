@@ -1,4 +1,3 @@
-import { join } from 'node:path';
 import { coded } from '@shoal/common';
 import { StepError } from '../../host/step-error.js';
 import type { StepContext } from '../context/step-handler.js';
@@ -41,7 +40,7 @@ export async function preflight(
         if ((await checkStep(step, checks)).holds) return;
         changed.push(step);
         const owner = () => lookUpEarly(step, context);
-        staged[step.id] = await stage(step, purpose, join(context.directory, service.name), owner);
+        staged[step.id] = await stage(step, purpose, context, owner);
       });
     }
     const good: string[] = [];

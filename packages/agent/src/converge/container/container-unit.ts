@@ -9,6 +9,7 @@ import {
   type PublishedPort,
 } from '@shoal/common';
 import { taskCommand, terminalOption } from '../model/task-arguments.js';
+import { taskKey } from '../model/task-names.js';
 import { execLine } from './exec-line.js';
 import { podmanRun } from './image-volumes.js';
 
@@ -131,7 +132,9 @@ export function containerUnit(plan: ContainerPlan, part: 'whole' | 'former' | 'e
 export function containerTask(plan: ContainerPlan, task: ManifestTask): string[] {
   const { service, files, facts } = plan;
   const name = `${containerName(service)}.${task.name}`;
-  const copies = `/run/${name}`;
+  // Under the container's name, the task `lock` of a service `upgrade` would take /run/shoal-upgrade.lock.
+  const directory = `shoal-task-${taskKey({ service, task: task.name })}`;
+  const copies = `/run/${directory}`;
   const own = { ...plan, settings: { ...plan.settings, command: task.command, ports: [] } };
   const copy =
     files.length === 0 ? [] : [['install', '-m', '0444', '-t', copies, ...files.map(({ source }) => source)]];
@@ -150,7 +153,7 @@ export function containerTask(plan: ContainerPlan, task: ManifestTask): string[]
     'KillMode=mixed',
     'TasksMax=infinity',
     ...(facts['maxOpenFiles'] === undefined ? [] : [`LimitNOFILE=${facts['maxOpenFiles']}`]),
-    `RuntimeDirectory=${name}`,
+    `RuntimeDirectory=${directory}`,
     'RuntimeDirectoryMode=0700',
     `WorkingDirectory=${copies}`,
     ...[...copy, ...permit(plan, copies)].map((words) => `ExecStartPre=${execLine(words)}`),

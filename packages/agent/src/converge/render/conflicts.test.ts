@@ -37,6 +37,18 @@ t.test('one path with different content for two services is refused before anyth
   t.notOk(existsSync(marker));
 });
 
+t.test("a service that is named like another one's helper unit must be renamed", async (t) => {
+  const directory = t.testdir();
+  const host = await startHost(t, { dataDir: join(directory, 'data') });
+  const unit = join(directory, 'redis-jobs-monitor.service');
+  const both = manifestOf(
+    1,
+    service('jobs', file(unit, 'helper')),
+    service('jobs-monitor', file(unit, 'main')),
+  );
+  t.match((await host.converge(both)).failure, { message: /Rename the new one/, untouched: true });
+});
+
 t.test('two services can share equal files and directories, until the content differs', async (t) => {
   const directory = t.testdir();
   const host = await startHost(t, { dataDir: join(directory, 'data') });

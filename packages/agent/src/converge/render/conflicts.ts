@@ -37,10 +37,7 @@ export function conflictsOf(
       owners.set(what, [...earlier, { what, content, name }]);
       for (const rival of earlier) {
         if (rival.name === name || (content !== null && content === rival.content)) continue;
-        const advice =
-          content === null
-            ? '. Remove this node from one of them.'
-            : ', with different content. Give one of them another path, or remove this node from one of them.';
+        const advice = adviceFor(what, content, [rival.name, name]);
         const message = `${what} is needed by two services, "${rival.name}" and "${name}"${advice}`;
         const key = [what, ...[rival.name, name].sort()].join('\n');
         conflicts.set(key, { key, services: [rival.name, name], message, isKnown: false });
@@ -48,6 +45,15 @@ export function conflictsOf(
     }
   }
   return [...conflicts.values()];
+}
+
+function adviceFor(what: string, content: Claim['content'], names: readonly string[]): string {
+  // Such as the monitor of `db`, and the main unit of `db-monitor`.
+  if (names.every((name) => what.includes(`-${name}`)) && what.endsWith('.service'))
+    return '. Rename the new one, or remove this node from one of them.';
+  return content === null
+    ? '. Remove this node from one of them.'
+    : ', with different content. Give one of them another path, or remove this node from one of them.';
 }
 
 /** What to report for a service: its first new conflict as a problem, otherwise a warning for each known one. */

@@ -59,7 +59,9 @@ t.test(
       return { code: 0, signal: null, missing: false, timedOut: false, lines: [`me:x:${uid}:0`] };
     };
     const step = { type: 'file', id: 'conf', path, content: 'new', mode: 0o666, notify: null } as const;
-    await stage({ ...step, owner: 'me' }, 'staged', directory, () => lookUp({ owner: 'me' }, ask));
+    await stage({ ...step, owner: 'me' }, 'staged', { directory, service: { name: 'web' } }, () =>
+      lookUp({ owner: 'me' }, ask),
+    );
     t.equal((await stat(secret)).mode, before);
     t.equal((await stat(staged)).mode & 0o777, 0o666);
 

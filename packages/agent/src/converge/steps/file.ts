@@ -41,7 +41,7 @@ export const fileHandler: StepHandler<RenderedFile, FileUndo> = {
   async apply(step, context) {
     await needDirectory(step.path);
     const wasLoaded = await isLoaded(step, context);
-    const staged = await stage(step, 'staged', context.directory, () => lookUp(step, context.ask));
+    const staged = await stage(step, 'staged', context, () => lookUp(step, context.ask));
     try {
       const validated = context.isJudged === true || (await validateWithLater(step, staged, context));
       if (!validated) throw new StepError(coded('validator-missing', { path: step.path }));
@@ -75,7 +75,7 @@ async function validateWithLater(step: RenderedFile, path: string, context: Step
     for (const other of files.slice(files.findIndex(({ id }) => id === step.id) + 1)) {
       if (!command.includes(`files.${other.id}.staged`)) continue;
       if ((await fileHandler.check(other, context)).holds) continue;
-      later[other.id] = await stage(other, 'staged', context.directory, () => lookUpEarly(other, context));
+      later[other.id] = await stage(other, 'staged', context, () => lookUpEarly(other, context));
     }
     return await validateFile(context.service, step, { ...later, [step.id]: path }, context);
   } finally {

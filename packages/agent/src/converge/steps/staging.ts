@@ -15,17 +15,18 @@ const mostReasonCharacters = 500;
 /**
  * Writes a file's new content next to its target, so that relative names stay valid and the final rename
  * can't fail for lack of space. The name keeps its extension, which programs may need, and starts with a dot,
- * so that patterns such as `*.conf` skip it. `otherwise` is used while the directory doesn't exist.
+ * so that patterns such as `*.conf` skip it. While the directory doesn't exist, it goes below `context.directory`, into a
+ * folder of its own: that directory also has the agent's files, and users choose the names of services and steps.
  */
 export async function stage(
   step: RenderedFile,
   purpose: 'staged' | 'check',
-  otherwise: string,
+  context: { readonly directory: string; readonly service: Pick<RenderedService, 'name'> },
   lookUp: () => Promise<Ownership>,
 ): Promise<string> {
   const own = dirname(step.path);
   const beside = (await statOf(own)) !== undefined;
-  const directory = beside ? own : join(otherwise, step.id);
+  const directory = beside ? own : join(context.directory, 'staged', context.service.name, step.id);
   if (!beside) await mkdir(directory, { recursive: true, mode: 0o700 });
   const path = join(directory, `${beside ? `.shoal-${purpose}.` : ''}${basename(step.path)}`);
   const owner = await lookUp();

@@ -118,6 +118,9 @@ export function checkSpec(
   };
   checkOffSite(spec, context, report);
   for (const [name, service] of Object.entries(spec.services)) {
+    // Names are keys of plain objects. This only matches `constructor`, which each of them seems to have.
+    if (name in Object.prototype && !present.isStored)
+      report(['services', name], `a service can't be named "${name}"; choose another name`, 'key');
     checkNeeds(service, ['services', name, 'needs'], spec, report);
     checkNodes(service, ['services', name], context, report);
     const blueprint = blueprints.get(service.blueprint);

@@ -27,7 +27,8 @@ function diffValues(before: unknown, after: unknown, path: DocumentPath): SpecCh
   const to = after === undefined && walkAlways ? {} : after;
   if (isMapping(from) && isMapping(to)) {
     const keys = new Set([...Object.keys(from), ...Object.keys(to)]);
-    return [...keys].flatMap((key) => diffValues(from[key], to[key], [...path, key]));
+    const own = (of: typeof from, key: string) => (Object.hasOwn(of, key) ? of[key] : undefined);
+    return [...keys].flatMap((key) => diffValues(own(from, key), own(to, key), [...path, key]));
   }
   const where = formatPath(path);
   if (before === undefined) return after === undefined ? [] : [{ kind: 'added', path: where, after }];
