@@ -112,6 +112,10 @@ const slowParts = {
     script('programs/sops.mjs', '--install');
     await (await lab('subjects/git/git-server.js')).ensureGitLayers();
   },
+  'apps-gitea': async () => {
+    script('programs/gitea.mjs', '--install');
+    await (await lab('subjects/deploy/frameworks-layer.js')).ensureGiteaLayers();
+  },
   'apps-miniflux|/upgrade-': () => script('programs/miniflux.mjs'),
   'upgrade-older-cluster': async () => {
     const { releasedPackages, releaseBeforeLast } = await lab('cluster/released-packages.js');

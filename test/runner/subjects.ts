@@ -629,6 +629,15 @@ export const subjects: readonly Subject[] = [
   ),
   subject(
     [
+      ['scripts/programs/gitea.mjs'],
+      blueprints('app/'),
+      agent('converge/proxy/proxy-tls. converge/steps/user'),
+      docs('guides/gitea.md guides/prepare.md guides/postgresql-drivers.md'),
+    ],
+    [lab('apps/apps-gitea.')],
+  ),
+  subject(
+    [
       agent('converge/proxy/ converge/attempt/await-proxy.'),
       common('model/references/database-urls. api/recipes/application.'),
       docs('guides/postgresql-drivers.md'),

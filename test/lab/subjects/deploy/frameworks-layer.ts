@@ -1,4 +1,9 @@
-import { ensurePreinstalledLayers, ensureRepositoryLayer } from '../../machine/repository-layer.js';
+import { withBase } from '../../machine/base.js';
+import {
+  ensureLayer,
+  ensurePreinstalledLayers,
+  ensureRepositoryLayer,
+} from '../../machine/repository-layer.js';
 
 const packages = [
   ...['postgresql', 'etcd-server', 'python3-etcd', 'stunnel4', 'patroni', 'pgbackrest'],
@@ -12,6 +17,12 @@ export async function ensureFrameworksLayers(): Promise<string> {
   const repository = await ensureRepositoryLayer('frameworks', [...packages, ...offered]);
   const units = ['etcd', 'patroni', 'haproxy', 'redis-server'];
   return ensurePreinstalledLayers('frameworks-installed', repository, { packages, units });
+}
+
+/** The same layers, on which Shoal can also install Git. */
+export async function ensureGiteaLayers(): Promise<string> {
+  const lower = await ensureFrameworksLayers();
+  return `${await ensureLayer('gitea', 'repository-layer.sh', await withBase(lower), ['git'])}:${lower}`;
 }
 
 const platform = [

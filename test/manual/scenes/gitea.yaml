@@ -1,0 +1,3 @@
+nodes: [web-1]
+setup: |
+  echo never started > gitea
