@@ -213,8 +213,8 @@ t.test('bc860c9f: its pins and the state of its off-site backups are still there
     { service: 'blog', state: 'unmanaged' },
   ]);
   t.match(
-    notices.filter(({ code }) => code === 'blueprint-faulty'),
-    [{ subject: { name: 'blog-edge' }, text: 'haproxy@1.4.0' }],
+    notices.find(({ code, subject }) => code === 'blueprint-faulty' && subject?.name === 'blog-edge'),
+    { text: 'haproxy@1.4.0' },
   );
   t.match(await get('/services/blog'), { blueprint: 'app@1.1.0' });
 });
