@@ -124,6 +124,7 @@ const slowParts = {
   'upgrade-(last|older|return)|(requests|teams|engine)-upgrade|requests-drain|engine-idle': async () =>
     (await lab('cluster/released-packages.js')).releasedPackages(),
   'operate-export|busy-collector': () => script('programs/otel-collector.mjs', '--install'),
+  'calls-grpc': () => script('programs/grpc-server.mjs', '--install'),
 };
 
 await lock('prepare the lab', {

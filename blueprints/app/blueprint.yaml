@@ -173,7 +173,7 @@ parameters:
     pattern: '^(/\S*)?$'
     expected: a path such as /healthz
     default: ""
-    description: URL path that the health check requests on `port`. It must answer with 2xx or 3xx. If empty, the port only has to accept connections
+    description: URL path that the health check requests on `port`. It must answer with 2xx or 3xx. If empty, the port only has to accept connections, and a gRPC server gets its standard health check
   healthHost:
     type: string
     pattern: "^([A-Za-z0-9][A-Za-z0-9._-]{0,252}(:[0-9]{1,5})?)?$"

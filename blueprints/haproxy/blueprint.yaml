@@ -186,6 +186,7 @@ variables:
   firstChecksScript: "{{ directory }}/shoal-first-checks.lua"
   releaseScript: "{{ directory }}/shoal-release.lua"
   unansweredScript: "{{ directory }}/shoal-unanswered.lua"
+  grpcStatusScript: "{{ directory }}/shoal-grpc-status.lua"
   tooLargeScript: "{{ directory }}/shoal-too-large.lua"
   # The members of all pools, a line each: "POOL SERVER-PREFIX ADDRESS PORT WEIGHT".
   pool: |-
@@ -321,6 +322,7 @@ steps:
     notify: reload
     when: releasedServices != ''
   - { id: unanswered, type: file, path: "{{ unansweredScript }}", template: unanswered.lua, notify: reload }
+  - { id: grpc-status, type: file, path: "{{ grpcStatusScript }}", template: grpc-status.lua, notify: reload }
   - { id: too-large, type: file, path: "{{ tooLargeScript }}", template: too-large.lua, notify: reload }
   - id: tell-script
     type: file
@@ -407,6 +409,8 @@ steps:
       - "{{ files['release-script'].staged | default: '' }}"
       - "{{ unansweredScript }}"
       - "{{ files.unanswered.staged | default: '' }}"
+      - "{{ grpcStatusScript }}"
+      - "{{ files['grpc-status'].staged | default: '' }}"
       - "{{ tooLargeScript }}"
       - "{{ files['too-large'].staged | default: '' }}"
     when: *linking

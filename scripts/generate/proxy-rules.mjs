@@ -8,9 +8,8 @@ const target = new URL(`../../${name}`, import.meta.url);
 const source = (path) => readFileSync(new URL(`../../blueprints/haproxy/${path}`, import.meta.url), 'utf8');
 
 const retries = 2;
-const fragment = source('fragments/unanswered.liquid')
-  .replace(/^#note .*\n/gm, '')
-  .replaceAll('<<pool>>', 'pool');
+const withoutNotes = (path) => source(path).replace(/^#note .*\n/gm, '');
+const fragment = withoutNotes('fragments/unanswered.liquid').replaceAll('<<pool>>', 'pool');
 const rules = (kind) =>
   new Liquid().parseAndRenderSync(fragment, { kind, retries, params: { clientTimeout: '1h' } }).trim();
 
@@ -27,6 +26,12 @@ export const unansweredStreamRules: string = ${JSON.stringify(rules('_stream'))}
 
 /** The program that both need. */
 export const unansweredProgram: string = ${JSON.stringify(source('templates/unanswered.lua'))};
+
+/** For a backend that speaks HTTP/2. */
+export const grpcStatusRules: string = ${JSON.stringify(withoutNotes('fragments/grpc-status.liquid').trim())};
+
+/** The program that those need. */
+export const grpcStatusProgram: string = ${JSON.stringify(source('templates/grpc-status.lua'))};
 `;
 
 if (!process.argv.includes('--check')) {

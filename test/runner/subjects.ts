@@ -430,6 +430,16 @@ export const subjects: readonly Subject[] = [
   ),
   subject(
     [
+      agent(
+        'observe/traffic/ converge/rehearsal/ converge/context/health. converge/context/grpc-health. converge/proxy/',
+      ),
+      blueprints('haproxy/ nginx-lb/'),
+      ['test/interop/grpc-server/', 'scripts/programs/grpc-server.mjs'],
+    ],
+    [lab('calls/calls-grpc.')],
+  ),
+  subject(
+    [
       agent('converge/proxy/ converge/attempt/await-proxy.'),
       controller('serve/link/expired-certificates. people/enroll/readmissions.'),
       ['test/lab/subjects/outage/outage-shop.py'],

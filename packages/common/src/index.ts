@@ -117,6 +117,7 @@ export * from './logs/log-lines/line-count.js';
 export * from './logs/log-lines/log-shipping.js';
 export * from './logs/log-lines/parse-line.js';
 export * from './logs/traffic/accept.js';
+export * from './logs/traffic/grpc-status.js';
 export * from './logs/traffic/intended.js';
 export * from './logs/traffic/judge.js';
 export * from './logs/traffic/judge-caller.js';

@@ -84,7 +84,8 @@
 
     - A request that passes a load balancer and an application counts for both. [Totals](topology.md#totals) count it once.
     - Errors are requests that were answered with 500 to 599, or not at all. Answers that the backend broke off, and
-      requests that hung, are errors too, and count as 5xx whatever status the log shows.
+      requests that hung, are errors too, and count as 5xx whatever status the log shows. So do
+      [gRPC calls](grpc.md#statuses) whose status blames the server.
     - A request hung if its client left after about three times the route's usual p99 plus 0.5 seconds. The agent learns that
       time from at least 20 requests since its own start. Other clients that leave before an answer count as 4xx.
     - WebSockets, event streams, NDJSON, audio and video count as requests when they end, but have no latency. Neither have

@@ -3,7 +3,7 @@ import { throwIfStopped } from '../context/signals.js';
 import type { RenderedHealth, RenderedService } from '../model/rendered.js';
 import { StepFailed } from '../model/step-failed.js';
 import { type Asked, servesNothing } from '../rehearsal/answered.js';
-import { nameOf } from '../rehearsal/compare.js';
+import { nameOf, statusText } from '../rehearsal/compare.js';
 import { stagesOf } from '../rehearsal/origins.js';
 import { type RehearsalRequest, send } from '../rehearsal/send.js';
 import type { AttemptContext } from './attempt-context.js';
@@ -71,6 +71,8 @@ function questionsFor(name: string, health: RenderedHealth, { journal }: Deps): 
   return paths.map(({ host = '', path = '/' }) => ({ origin, host, path, timeoutMs: health.timeoutMs }));
 }
 
-function wordsOf({ question, reply: { status, error } }: Asked): string {
-  return `${nameOf(question)} ${status === 0 ? `got no answer (${error})` : `was answered with ${status}`}`;
+function wordsOf({ question, reply }: Asked): string {
+  const got =
+    reply.status === 0 ? `got no answer (${reply.error})` : `was answered with ${statusText(reply)}`;
+  return `${nameOf(question, reply)} ${got}`;
 }

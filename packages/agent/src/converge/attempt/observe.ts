@@ -4,6 +4,7 @@ import {
   formatDuration,
   type GateRules,
   gateRules,
+  isConclusive,
   type Judgment,
   judge,
   noRequests,
@@ -88,12 +89,12 @@ function judgeSince(
   before: TrafficWindow,
   { journal, host, traffic }: Pick<AttemptContext, 'journal' | 'host' | 'traffic'>,
   rules: GateRules,
-): Judgment & Counts {
+): Judgment & { readonly after: TrafficWindow } {
   const ms = host.clock.elapsed() - since;
   const now = host.clock.now();
   const logged = traffic.window(name, now - ms, now) ?? noRequests;
   const after = journal.begin.gate?.pooled?.includes(name) ? withoutMissingFiles(logged) : logged;
-  return { ...judge(before, { ...after, ms }, rules), requests: after.requests, errors: after.errors };
+  return { ...judge(before, { ...after, ms }, rules), after };
 }
 
 /** A service's change, when it has passed its health check. */
@@ -168,13 +169,13 @@ export async function observe(
     if (unhealthyChecks > 1) throw new StepError(coded('no-longer-healthy', { detail: health.detail }));
     const judgment = judgeSince(since, name, before, attempt, rules);
     if (judgment.verdict === 'fail') throw new StepError(judgment.failure);
-    const passed = (text: string, { requests, errors }: Counts): ObservedTraffic => {
+    const passed = (text: string, after: TrafficWindow): ObservedTraffic => {
       progress.event(name, gateStep, 'done', text);
       const ms = Math.round(clock.elapsed() - since);
-      const isEnough = requests >= Math.max(1, rules.minRequests);
-      return { text, ms, isEnough, requests, errors, warning: judgment.warning };
+      const { requests, errors } = after;
+      return { text, ms, isEnough: isConclusive(after, rules), requests, errors, warning: judgment.warning };
     };
-    if (judgment.verdict === 'pass') return passed(judgment.reason, judgment);
+    if (judgment.verdict === 'pass') return passed(judgment.reason, judgment.after);
     if (!health.healthy) {
       await clock.sleep(lookMs, signals.wakes);
       continue;

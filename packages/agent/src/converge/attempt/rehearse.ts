@@ -23,6 +23,7 @@ import {
   type RehearsalResult,
   type Rehearsed,
   refusedByBalancer,
+  statusText,
 } from '../rehearsal/compare.js';
 import { originsOf, type Stage, stagesOf } from '../rehearsal/origins.js';
 import { PageLoader } from '../rehearsal/page-loader.js';
@@ -134,13 +135,14 @@ export async function rehearseRestored(service: string, attempt: Deps): Promise<
   const end = host.clock.elapsed() + retryForMs.slow;
   await mapUntilDeadline(served, longestMs, attempt, async ({ question, before, oldOrigin }) => {
     while (oldOrigin !== undefined) {
-      const { status, error } = await send({ ...question, origin: oldOrigin }, before);
+      const reply = await send({ ...question, origin: oldOrigin }, before);
+      const { status, error } = reply;
       if (status > 0 && status < 500) return;
-      const got = status === 0 ? `got no answer (${error})` : `was answered with ${status}`;
+      const got = status === 0 ? `got no answer (${error})` : `was answered with ${statusText(reply)}`;
       if (host.clock.elapsed() >= end)
         throw new StepError(
           coded('rehearsal-worse', {
-            detail: `${nameOf(question)} at ${oldOrigin} ${got}, ${before.status} before`,
+            detail: `${nameOf(question, reply)} at ${oldOrigin} ${got}, ${statusText(before)} before`,
           }),
         );
       await host.clock.sleep(againMs, signals.wakes);

@@ -3,6 +3,7 @@ import { get as getHttps } from 'node:https';
 import { connect, type NetConnectOpts } from 'node:net';
 import { LongTimer, plainAddress, type RequestHeaders } from '@shoal/common';
 import type { RenderedHealth } from '../model/rendered.js';
+import { checkGrpcHealth, grpcHealthPath, isHttp2Greeting } from './grpc-health.js';
 
 /** Result of one health check. */
 export interface HealthResult {
@@ -32,15 +33,20 @@ const plain: RequestOptions = {
  * GET on a new connection, because an old worker may still answer on an existing one. 2xx and 3xx are
  * healthy. Certificates aren't verified: the service is contacted by address, and only has to answer.
  * The headers Shoal-Reason and Shoal-Warning explain the answer. `tcp://HOST:PORT` only has to accept a
- * connection.
+ * connection, unless it is a gRPC server. The path of gRPC's health check must answer SERVING.
  *
  * It asks with each set of `forwarded` headers, and at last without any, until an answer is healthy. So no change of a
  * load balancer's names makes a service unhealthy that answers at its address.
  */
-export const probeHealth: Probe = async ({ url, timeoutMs, host, forwarded = [] }) => {
+export const probeHealth: Probe = async (health) => {
+  const { url, timeoutMs, host, forwarded = [] } = health;
   const parsed = URL.parse(url);
   if (parsed === null) return { healthy: false, detail: `GET ${url}: invalid URL` };
-  if (parsed.protocol === 'tcp:') return probePort(parsed, timeoutMs);
+  if (parsed.protocol === 'tcp:') return probePort(parsed, health);
+  if (parsed.pathname === grpcHealthPath) {
+    const { text } = await checkGrpcHealth({ origin: parsed.origin, host, timeoutMs });
+    return { healthy: text === 'SERVING', detail: `${parsed.host}: gRPC health check: ${text}` };
+  }
   const client = plainAddress(parsed.hostname);
   let first: Answer | undefined;
   let lastHost = host;
@@ -114,19 +120,53 @@ function textOf({ headers }: IncomingMessage, name: string): string | undefined 
   return text === '' ? undefined : text.slice(0, longestText);
 }
 
-function probePort({ hostname, port, host }: URL, timeoutMs: number): Promise<HealthResult> {
+/** How long a port may take to greet or to close, milliseconds. */
+const greetingMs = 200;
+/** The checks whose port has greeted with HTTP/2. A server that hangs doesn't greet, and must not pass for that. */
+const grpcChecks = new WeakSet<object>();
+
+/**
+ * Nobody has asked for a gRPC check here, and a server may refuse it in any way. So only NOT_SERVING and silence are
+ * unhealthy.
+ */
+async function probePort(url: URL, health: Parameters<Probe>[0]): Promise<HealthResult> {
+  const { host, timeoutMs } = health;
+  if (!grpcChecks.has(health)) {
+    const { isHttp2, ...result } = await openPort(url, timeoutMs);
+    if (!isHttp2) return result;
+    grpcChecks.add(health);
+  }
+  const { status, text, isSilent } = await checkGrpcHealth({ origin: `http://${url.host}`, host, timeoutMs });
+  if (status === 0 && !isSilent) return { healthy: true, detail: `${url.host}: accepts connections` };
+  return { healthy: !isSilent && text !== 'NOT_SERVING', detail: `${url.host}: gRPC health check: ${text}` };
+}
+
+/**
+ * Connects, and sends nothing but the end of its data, so no program gets a request that it can't parse, or waits for
+ * one. A gRPC server greets before it reads.
+ */
+function openPort(
+  { hostname, port, host }: URL,
+  timeoutMs: number,
+): Promise<HealthResult & { readonly isHttp2: boolean }> {
   return new Promise((resolve) => {
-    const socket = connect({
-      host: hostname.replace(/^\[|\]$/g, ''),
-      port: Number(port),
-      timeout: timeoutMs,
-    });
-    const answer = (healthy: boolean, what: string) => {
+    const socket = connect({ host: plainAddress(hostname), port: Number(port), timeout: timeoutMs });
+    let isConnected = false;
+    const answer = (problem: string, isHttp2 = false) => {
       socket.destroy();
-      resolve({ healthy, detail: `${host}: ${what}` });
+      resolve({
+        healthy: isConnected,
+        detail: `${host}: ${isConnected ? 'accepts connections' : problem}`,
+        isHttp2,
+      });
     };
-    socket.on('connect', () => answer(true, 'accepts connections'));
-    socket.on('timeout', () => answer(false, `no connection within ${timeoutMs} ms`));
-    socket.on('error', (error: NodeJS.ErrnoException) => answer(false, error.code ?? error.message));
+    socket.on('connect', () => {
+      isConnected = true;
+      socket.setTimeout(greetingMs).end();
+    });
+    socket.on('data', (bytes: Buffer) => answer('', isHttp2Greeting(bytes)));
+    socket.on('close', () => answer('closed'));
+    socket.on('timeout', () => answer(`no connection within ${timeoutMs} ms`));
+    socket.on('error', (error: NodeJS.ErrnoException) => answer(error.code ?? error.message));
   });
 }

@@ -2,6 +2,8 @@ import { callHoldSeconds, proxyPort, sha256 } from '@shoal/common';
 import type { CallLink } from '../model/rendered.js';
 import { followMembers } from './follow-members.js';
 import {
+  grpcStatusProgram,
+  grpcStatusRules,
   retries,
   unansweredProgram,
   unansweredRules,
@@ -42,13 +44,14 @@ export function callsConfig(
   const head = headOf(status, runDirectory);
   const sections = links.map((link) => {
     const text = frontendOf(link) + backendsOf(link);
-    const digest = sha256(head + followMembers + unansweredProgram + text).slice(0, 12);
+    const digest = sha256(head + followMembers + unansweredProgram + grpcStatusProgram + text).slice(0, 12);
     return { frontend: `${poolOf(link)}.${digest}`, text };
   });
   const body = sections.map(({ frontend, text }) => `\nfrontend ${frontend}\n${text}`).join('');
   return {
     files: {
       'unanswered.lua': unansweredProgram,
+      'grpc-status.lua': grpcStatusProgram,
       'follow-members.lua': followMembers,
       'haproxy.cfg': head + body,
       routes: links
@@ -68,6 +71,7 @@ global
     # Requests that may be retried have to fit.
     tune.bufsize 32768
     lua-load unanswered.lua
+    lua-load grpc-status.lua
     lua-load follow-members.lua
 .if version_before(2.5)
     stats socket ${runDirectory}/reload.sock mode 600 level user expose-fd listeners
@@ -104,7 +108,7 @@ function logFormat({ service, protocol }: CallLink): string {
   if (protocol === 'tcp') return `{${common},"protocol":"TCP"}`;
   // A frontend has one format. The prefix keeps a TCP connection from having a field "status".
   const prefix = protocol === undefined ? '%{-M}[var(txn.prefix)]' : '';
-  return `{${common},"${prefix}status":"%ST","method":"%[capture.req.method]","path":"%[capture.req.uri,json(utf8s)]","contentType":"%[capture.res.hdr(0),json(utf8s)]","contentLength":"%[capture.res.hdr(1),json(utf8s)]","held":"%[var(txn.held)]"}`;
+  return `{${common},"${prefix}status":"%ST","method":"%[capture.req.method]","path":"%[capture.req.uri,json(utf8s)]","contentType":"%[capture.res.hdr(0),json(utf8s)]","contentLength":"%[capture.res.hdr(1),json(utf8s)]","grpcStatus":"%[var(txn.grpc),json(utf8s)]","held":"%[var(txn.held)]"}`;
 }
 
 function frontendOf(link: ConfiguredLink): string {
@@ -204,6 +208,7 @@ function httpRules(link: CallLink, kind: Kind): string[] {
     `http-request set-var(txn.once) bool(true) if ${once}`,
     'http-request disable-l7-retry if { var(txn.once) -m found }',
     kind === 'http' ? unansweredRules : unansweredStreamRules,
+    ...(kind === 'h2' ? [grpcStatusRules] : []),
     ...unavailableRules('http-request', link, [
       'http-request return status 499 if { var(txn.refusal) -m str abandoned }',
       `http-request return status 503 content-type text/plain string "no node serves ${service}\\n" hdr Retry-After 5 if { var(txn.refusal) -m str empty }`,

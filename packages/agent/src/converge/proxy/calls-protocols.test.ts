@@ -14,6 +14,8 @@ import * as grpc from '@grpc/grpc-js';
 import { needs } from '@shoal/common/testing/needs';
 import { until } from '@shoal/common/testing/until';
 import t, { type Test } from 'tap';
+import { requestOfLine } from '../../observe/traffic/request-of-line.js';
+import { endingServer, testEndings } from '../testing/grpc.test.support.js';
 import { Caller, instance, named, port } from './calls.test.support.js';
 
 t.setTimeout(600_000);
@@ -109,6 +111,15 @@ t.test('a gRPC call whose instance closes runs once, and is logged', { skip }, a
   t.match(await grpcClient(t, caller).ask(), '502');
   t.equal(calls, 1);
   t.match(await caller.lines(1), [{ status: '502', path: /\/t\/ask$/ }]);
+});
+
+t.test('the log shows how a gRPC call ends', { skip }, async (t) => {
+  const caller = await Caller.start(t, [(await instance(t, endingServer())).member()]);
+  const logged = async () =>
+    (await caller.lines(1)).flatMap(
+      (line) => requestOfLine('json', JSON.stringify(line), { status: 'status' }, 0) ?? [],
+    );
+  await testEndings(t, `http://${caller.address.host}:${caller.address.port}`, logged);
 });
 
 t.test('WebSockets work, and outlast a drain', { skip }, async (t) => {

@@ -139,27 +139,33 @@ function replies(all: readonly Compared[]): string[] {
     ...new Set(
       all.map(
         ({ question, after }) =>
-          `${nameOf(question)} ${after.isMaintenance ? 'maintenance page' : (after.error ?? after.status)}`,
+          `${nameOf(question, after)} ${after.isMaintenance ? 'maintenance page' : (after.error ?? statusText(after))}`,
       ),
     ),
   ];
 }
 
-/** `GET shop.example/cart` */
-export function nameOf({ host, path }: RehearsalRequest): string {
-  return `GET ${host}${path}`;
+/** What got this reply: `GET shop.example/cart`. */
+export function nameOf({ host, path }: RehearsalRequest, { grpc }: Reply): string {
+  return grpc === undefined ? `GET ${host}${path}` : `gRPC health check${host && ` of ${host}`}`;
+}
+
+/** `200`, or `SERVING` in gRPC. */
+export function statusText({ status, grpc }: Reply): string {
+  return grpc ?? `${status}`;
 }
 
 function differences(worse: readonly Compared[], rules: GateRules): CodedText {
   const defect = (one: Compared) => (differenceOf(one) === undefined ? defectOf(one, rules) : undefined);
   const texts = worse.map((one) => {
     const { question, before, after } = one;
-    const name = `${nameOf(question)} at ${question.origin}`;
+    const name = `${nameOf(question, after)} at ${question.origin}`;
+    const had = statusText(before);
     if (differenceOf(one) === undefined) return `${name} ${defect(one)?.text}`;
-    if (after.status === 0) return `${name} got no answer (${after.error}), ${before.status} before`;
+    if (after.status === 0) return `${name} got no answer (${after.error}), ${had} before`;
     if (after.status === before.status) return `${name} took ${after.ms} ms, ${before.ms} ms before`;
     const cause = ignoresHeaders(one) ? `: ${untrustedWords}` : '';
-    return `${name} was answered with ${after.status}, ${before.status} before${cause}`;
+    return `${name} was answered with ${statusText(after)}, ${had} before${cause}`;
   });
   const canAccept = worse.every((one) => differenceOf(one) !== 'broken' && !defect(one)?.isError);
   const more = texts.length > 1 ? ` (${texts.length} rehearsed requests got worse)` : '';

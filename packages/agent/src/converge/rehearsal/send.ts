@@ -2,6 +2,7 @@ import { get as getHttp } from 'node:http';
 import { get as getHttps } from 'node:https';
 import { isIP } from 'node:net';
 import { type ProxiedRoute, type RequestHeaders, rehearsalAddress } from '@shoal/common';
+import { checkGrpcHealth } from '../context/grpc-health.js';
 import { type Body, readBody } from './read-body.js';
 
 /** A request of a rehearsal. */
@@ -40,6 +41,8 @@ export interface Reply {
   readonly ms: number;
   /** Why there was none. */
   readonly error?: string;
+  /** It is the answer to gRPC's health check, such as `SERVING`. `status` is what that counts as. */
+  readonly grpc?: string;
   /** It is a load balancer's maintenance page. */
   readonly isMaintenance?: true;
   /** It redirects to the same path with HTTPS. */
@@ -67,6 +70,8 @@ const readMs = { usual: 2000, expected: 5000 } as const;
 /**
  * GET on a new connection, without credentials, and without following redirects. It comes from `rehearsalAddress`
  * where that address can connect, and where the service believes its headers. `before`: the old version's reply.
+ *
+ * A service that only speaks gRPC gets its health check instead, whatever the path.
  */
 export async function send(question: RehearsalRequest, before?: Reply): Promise<Answer> {
   const bodyMs = readMs[before?.body?.end === 'complete' ? 'expected' : 'usual'];
@@ -80,7 +85,42 @@ export async function send(question: RehearsalRequest, before?: Reply): Promise<
     const next = await get(question, address, answerMs, bodyMs);
     if (next.isConnected || !result.isConnected) result = next;
   }
-  return result.reply;
+  const { reply, isConnected, localAddress } = result;
+  if (!isConnected || !mayBeGrpc(reply, before)) return reply;
+  const answer = await askGrpc(question, localAddress, answerMs);
+  return answer.status > 0 || (reply.status === 0 && before?.grpc !== undefined) ? answer : reply;
+}
+
+/** A gRPC server breaks off a GET at once, and its load balancer then answers 502. */
+function mayBeGrpc({ status, ms }: Reply, before: Reply | undefined): boolean {
+  // Clients don't change their protocol with a release.
+  if (before?.grpc !== undefined) return true;
+  if (before !== undefined && before.status > 0 && before.status < 500) return false;
+  return status === 502 || (status === 0 && ms < usualAnswerMs);
+}
+
+async function askGrpc(
+  { origin, host, headers: { host: _, ...headers } = {} }: RehearsalRequest,
+  localAddress: string | undefined,
+  timeoutMs: number,
+): Promise<Answer> {
+  const begun = performance.now();
+  const { status, text } = await checkGrpcHealth({
+    ...{ origin, host, localAddress, timeoutMs },
+    headers: { 'user-agent': 'Shoal-Rehearsal', ...headers },
+  });
+  return {
+    status,
+    ms: Math.round(performance.now() - begun),
+    grpc: text,
+    ...(status === 0 && { error: text }),
+  };
+}
+
+interface Result {
+  readonly reply: Answer;
+  readonly isConnected: boolean;
+  readonly localAddress: string | undefined;
 }
 
 function get(
@@ -88,7 +128,7 @@ function get(
   localAddress: string | undefined,
   answerMs: number,
   bodyMs: number,
-): Promise<{ readonly reply: Answer; readonly isConnected: boolean }> {
+): Promise<Result> {
   return new Promise((resolve) => {
     const begun = performance.now();
     let isConnected = false;
@@ -97,6 +137,7 @@ function get(
       resolve({
         reply: { ...reply, ms: Math.round((answeredAt ?? performance.now()) - begun) },
         isConnected,
+        localAddress,
       });
     const client = 'x-forwarded-proto' in headers && {
       'x-forwarded-for': rehearsalAddress,

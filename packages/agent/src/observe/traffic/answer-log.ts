@@ -14,7 +14,7 @@ import { backendsOfRequest } from './backends-of-request.js';
 import { HashedFiles } from './hashed-files.js';
 import { NumberedNames } from './numbered-names.js';
 import type { LoggedRequest } from './request-of-line.js';
-import { RouteHistory } from './route-history.js';
+import { classifyAlone, RouteHistory } from './route-history.js';
 import { routeOfPath } from './route-of-path.js';
 import { keptSeconds } from './service-traffic.js';
 
@@ -36,6 +36,8 @@ const retried = 1 << 30;
 const missing = 1 << 29;
 /** See `LoggedRequest.isStalledUpload`. */
 const stalled = 1 << 28;
+/** See `LoggedRequest.hasUnknownStatus`. */
+const unknown = 1 << 27;
 /** By their numbers in an entry. */
 const bodyKinds = [undefined, 'empty', 'truncated', 'abandoned', ...typeKinds] as const;
 
@@ -72,10 +74,13 @@ export class AnswerLog {
     const isServed =
       outcomeOf(status) === 'served' || (method === 'POST' && (status === 302 || status === 303));
     const route = plain ? this.#routes.number(routeName(method, host, plain), second, isServed) : 0;
-    const request = route === 0 ? logged : this.#historyOf(route).classify(logged, second);
-    const { seconds, body, isStalledUpload } = request;
+    const request = route === 0 ? classifyAlone(logged) : this.#historyOf(route).classify(logged, second);
+    const { seconds, body, isStalledUpload, hasUnknownStatus } = request;
     const result =
-      (miss === undefined ? 0 : missing) | (isStalledUpload ? stalled : 0) | (bodyKinds.indexOf(body) << 12);
+      (miss === undefined ? 0 : missing) |
+      (isStalledUpload ? stalled : 0) |
+      (hasUnknownStatus ? unknown : 0) |
+      (bodyKinds.indexOf(body) << 12);
     const calls = backendsOfRequest(request);
     let backend = 0;
     for (const call of calls) {
@@ -161,6 +166,7 @@ class Sum {
   readonly #errorsBySecond: number[] = [];
   readonly #requestsBySecond: number[] = [];
   #missingFiles = 0;
+  #unknownStatuses = 0;
 
   /** Seconds since the epoch. */
   constructor(since: number, until: number) {
@@ -181,6 +187,7 @@ class Sum {
     if (outcome === 'failed') counts.errors += 1;
     if (bucket < bucketCount) counts.latency[bucket] = (counts.latency[bucket] ?? 0) + 1;
     if (answer & missing) this.#missingFiles += 1;
+    if (answer & unknown) this.#unknownStatuses += 1;
     if (answer & stalled) return;
     if (outcome === 'failed') countAt(this.#errorsBySecond, offset);
     if (route === 0 || (outcome ?? body) === undefined) return;
@@ -230,6 +237,7 @@ class Sum {
       ...(this.#requestsBySecond.length > 0 && { requestsBySecond: this.#requestsBySecond }),
       ...(this.#errorsBySecond.length > 0 && { errorsBySecond: this.#errorsBySecond }),
       ...(this.#missingFiles > 0 && { missingFiles: this.#missingFiles }),
+      ...(this.#unknownStatuses > 0 && { unknownStatuses: this.#unknownStatuses }),
     };
   }
 }

@@ -17,7 +17,7 @@ export interface LoggedBody {
 }
 
 /** A client that leaves sooner has changed its mind, seconds. */
-const leastWait = 0.4;
+export const leastWait = 0.4;
 /** A client that leaves after so many bytes has canceled a download. */
 const downloadBytes = 256 * 1024;
 /** The last chunk of a body, which nginx counts. */

@@ -32,8 +32,9 @@ export class CallerTraffic implements RequestCounter {
   /** Notes a call that ended at `at`, and returns it as its route's history classifies it. Times: ms since the epoch. */
   add(call: LoggedRequest, at: number, now: number): LoggedRequest {
     const link = call.isConnection ? undefined : this.#linkTo(call.service ?? '');
-    link?.recent.count({ status: call.status, isRefused: false }, now, at);
-    return link?.answers.add(call, Math.min(at, now)) ?? call;
+    const classified = link?.answers.add(call, Math.min(at, now)) ?? call;
+    link?.recent.count({ status: classified.status, isRefused: false }, now, at);
+    return classified;
   }
 
   #linkTo(service: string): Link | undefined {

@@ -1,4 +1,11 @@
-import { type GatePolicy, gateRules, judge, type TrafficWindow, withoutMissingFiles } from '@shoal/common';
+import {
+  type GatePolicy,
+  gateRules,
+  isConclusive,
+  judge,
+  type TrafficWindow,
+  withoutMissingFiles,
+} from '@shoal/common';
 import t from 'tap';
 import { AnswerLog } from './answer-log.js';
 import { requestOfLine } from './request-of-line.js';
@@ -16,6 +23,14 @@ const usual = {
   upstream: 'a:1',
   contentType: 'text/html',
   contentLength: 100,
+};
+
+const grpc = {
+  method: 'POST',
+  path: '/shop.Stock/Get',
+  contentType: 'application/grpc',
+  grpcStatus: '0',
+  ended: '--',
 };
 
 /** What a backend answered in a minute, and in the seconds after it. */
@@ -159,12 +174,65 @@ t.test('an agent that reports no times is judged by the share of clients that ga
 
 t.test('streams have no latency, but single gRPC calls do', (t) => {
   const strict = { maxLatencyIncrease: 0.5 };
-  const grpc = { contentType: 'application/grpc' };
   for (const stream of [{ contentType: 'text/event-stream' }, { status: 101 }, grpc]) {
     const some: Lines = (_, index) => (index < 5 ? { ...stream, path: '/news', duration: 8 } : {});
     t.match(verdict(windows({}, some), strict), /^pass: 160 requests .* within (19|20)\d ms/);
   }
   t.match(verdict(windows(grpc, { ...grpc, duration: 3 }), strict), /^fail: 95 %/);
+  t.end();
+});
+
+t.test('only gRPC statuses that blame the server fail a change', (t) => {
+  for (let code = 1; code <= 17; code += 1) {
+    const isFault = [2, 4, 12, 13, 14, 15, 17].includes(code);
+    const after = { ...grpc, grpcStatus: code, upstreamStatus: '200' };
+    t.match(
+      verdict(windows(grpc, after)),
+      isFault ? /^fail: 100 % of 160/ : /^pass: 160 .* 0 % failed/,
+      `${code}`,
+    );
+  }
+  t.end();
+});
+
+t.test('gRPC calls that hang fail a change, also after their headers', (t) => {
+  const canceled = { ...grpc, grpcStatus: 'none', ended: 'CD', duration: 3 };
+  for (const hung of [canceled, { ...canceled, status: '-1', contentType: '' }])
+    t.match(verdict(windows(grpc, hung)), /^fail/);
+  t.end();
+});
+
+t.test('long gRPC streams are no latency however they end, and may be interrupted', (t) => {
+  const withStreams =
+    (end: Line): Lines =>
+    (_, index) =>
+      index < 5 ? { ...grpc, path: '/shop.Stock/Watch', duration: 12, ...end } : grpc;
+  const none = { grpcStatus: 'none' };
+  const silent = { ...none, status: '-1', ended: 'CD', contentType: '' };
+  for (const end of [
+    { grpcStatus: 5 },
+    { grpcStatus: 14 },
+    { ...none, ended: 'SD' },
+    { ...none, ended: 'CD' },
+    silent,
+  ])
+    t.match(
+      verdict(windows(grpc, withStreams(end)), { maxLatencyIncrease: 0.5 }),
+      /^pass: 160 .* 0 % failed/,
+    );
+  t.match(verdict(windows(grpc, withStreams({ grpcStatus: 13 }))), /^fail: 50 %/);
+  t.match(verdict(windows(grpc, { ...grpc, grpcStatus: 14, duration: 12 })), /^fail: 100 %/, 'a single call');
+  t.end();
+});
+
+t.test("a log that doesn't show gRPC statuses verifies nothing", (t) => {
+  const unread = { ...grpc, grpcStatus: undefined };
+  t.equal(
+    verdict(windows(unread, unread)),
+    "pass: the log doesn't show the gRPC status of 160 of 160 requests in 16s",
+  );
+  t.notOk(isConclusive(windows(unread, unread)[1], gateRules({})));
+  t.ok(isConclusive(windows(unread, grpc)[1], gateRules({})));
   t.end();
 });
 

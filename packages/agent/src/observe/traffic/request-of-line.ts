@@ -8,12 +8,14 @@ import {
   timeOfMembers,
 } from '@shoal/common';
 import { bodyKindOf, streamKindOf } from './body-of-line.js';
+import { asGrpcCall, isInspected } from './grpc-of-line.js';
 import { JsonMemberReader } from './json-member-reader.js';
 
 /** A request from a line of an access log. Texts are as in the log. */
 export interface LoggedRequest {
   /** When it was answered, milliseconds since the epoch; undefined if unknown. */
   readonly at?: number | undefined;
+  /** For a gRPC call, the HTTP status that its result counts as. */
   readonly status: number;
   /** Its latency. A stream has none. */
   readonly seconds?: number | undefined;
@@ -21,6 +23,8 @@ export interface LoggedRequest {
   readonly streamSeconds?: number | undefined;
   /** A gRPC call. Its line doesn't show whether it was a stream. */
   readonly isGrpc?: boolean;
+  /** A gRPC call whose line doesn't show whether it failed. */
+  readonly hasUnknownStatus?: boolean;
   /** It waited for its backend's restart. */
   readonly isHeld?: boolean;
   /** It was rejected because of the lease's limit. */
@@ -112,6 +116,7 @@ function memberNames(fields: TrafficFields): readonly (string | undefined)[] {
     'bytes',
     'completed',
     'service',
+    'grpcStatus',
   ];
 }
 
@@ -136,6 +141,7 @@ function request(at: number | undefined, values: readonly unknown[]): LoggedRequ
     bytes,
     completed,
     service,
+    grpcStatus,
   ] = values;
   const answered = statusOf(status, textOf(ended), textOf(completed));
   if (answered === undefined) return undefined;
@@ -148,7 +154,6 @@ function request(at: number | undefined, values: readonly unknown[]): LoggedRequ
     at,
     status: answered,
     seconds: took === undefined || took < 0 ? undefined : took,
-    ...(stream === 'grpc' && { isGrpc: true }),
     isHeld,
     isRefused: refused === refusedWord,
     isMaintenance: refused === 'maintenance',
@@ -178,6 +183,9 @@ function request(at: number | undefined, values: readonly unknown[]): LoggedRequ
           })
         : undefined,
   };
+  const code = textOf(grpcStatus);
+  if (stream === 'grpc' || isInspected(code))
+    return asGrpcCall(logged, { grpcStatus: code, ended: textOf(ended), completed: textOf(completed) });
   return answered === 101 || stream === 'stream' ? asStream(logged) : logged;
 }
 

@@ -8,7 +8,25 @@ const leastRequests = 20;
 const halfLife = 1000;
 /** A gRPC call that lasts longer may be a stream, seconds. */
 const longestCall = 1;
+/** A release ends the streams that outlast their grace period, which is this long by default, seconds. */
+const streamGrace = 10;
 const mostUploaders = 50;
+
+/** Classifies a request of a route that has no history, because it was never served. */
+export function classifyAlone(request: LoggedRequest): LoggedRequest {
+  return isLongCall(request) ? asGrpcStream(request) : request;
+}
+
+function isLongCall({ isGrpc, seconds = 0 }: LoggedRequest): boolean {
+  return isGrpc === true && seconds > longestCall;
+}
+
+/** Like a WebSocket, a long stream may be cut or told to reconnect at any time. Other statuses still count. */
+function asGrpcStream(request: LoggedRequest): LoggedRequest {
+  const { status, seconds = 0 } = request;
+  const isInterrupted = (status === 502 || status === 503) && seconds >= streamGrace;
+  return asStream(isInterrupted ? { ...request, status: 200, backendStatus: undefined } : request);
+}
 
 /** What is usual for one route. That tells apart requests whose log lines look the same. */
 export class RouteHistory {
@@ -30,14 +48,14 @@ export class RouteHistory {
   classify(request: LoggedRequest, began: number): LoggedRequest {
     const { seconds, status, body } = request;
     if (seconds === undefined) return request;
-    if (this.#isStalledUpload(request)) return { ...request, body: undefined, isStalledUpload: true };
-    if (status >= 500 || !showsWait(status)) return request;
     // Long requests are logged late, so the first lines of a route say nothing about them.
     const isKnown = began - seconds > this.#knownAt;
-    if (request.isGrpc && seconds > longestCall) {
-      this.#hasStreams ||= !isKnown;
-      if (this.#hasStreams) return asStream(request);
+    if (isLongCall(request) && (this.#hasStreams || !isKnown)) {
+      this.#hasStreams ||= status < 500;
+      return asGrpcStream(request);
     }
+    if (this.#isStalledUpload(request)) return { ...request, body: undefined, isStalledUpload: true };
+    if (status >= 500 || !showsWait(status)) return request;
     const step = waitStep(bucketOf(seconds));
     if (body === 'abandoned' && isKnown && step >= hungStep(this.#waits, 0.99))
       return { ...request, isHung: true };

@@ -21,6 +21,7 @@ export class Tally {
   readonly #routes = new Map<string, RouteCounts>();
   #requests = 0;
   #errors = 0;
+  #unknownStatuses = 0;
   #period: { readonly from: number; until: number } | undefined;
   /** Those of the newest moment. Until a later one is seen, it is unknown in how much time they arrived. */
   #newest: LoggedRequest[] = [];
@@ -34,7 +35,15 @@ export class Tally {
   get counted(): TrafficWindow {
     const ms = this.#period === undefined ? 0 : this.#period.until - this.#period.from;
     const routes = this.#routes.size > 0 && { routes: [...this.#routes.values()] };
-    return { ms, requests: this.#requests, errors: this.#errors, latency: this.#latency, ...routes };
+    const unknown = this.#unknownStatuses > 0 && { unknownStatuses: this.#unknownStatuses };
+    return {
+      ms,
+      requests: this.#requests,
+      errors: this.#errors,
+      latency: this.#latency,
+      ...routes,
+      ...unknown,
+    };
   }
 
   /** `writtenAfter`: the earliest time at which its line may have been written, milliseconds since the epoch. */
@@ -55,6 +64,7 @@ export class Tally {
     const { status, seconds } = request;
     this.#requests += 1;
     if (status >= 500 || isBroken(request)) this.#errors += 1;
+    if (request.hasUnknownStatus) this.#unknownStatuses += 1;
     this.#addToRoute(request);
     if (seconds === undefined) return;
     const bucket = bucketOf(seconds);

@@ -129,7 +129,7 @@ export class Traffic implements TrafficReader {
   window(service: string, since: number, until: number): TrafficWindow | undefined {
     const observed = this.#services.get(service);
     if (observed === undefined) return undefined;
-    const [{ routes = [], missingFiles, errorsBySecond } = {}] = observed.answers.windows(
+    const [{ routes = [], missingFiles, unknownStatuses, errorsBySecond } = {}] = observed.answers.windows(
       [{ backend: '', since, until }],
       this.#now(),
     );
@@ -138,6 +138,7 @@ export class Traffic implements TrafficReader {
       ...(routes.length > 0 && { routes }),
       ...(errorsBySecond && { errorsBySecond }),
       ...(missingFiles && { missingFiles }),
+      ...(unknownStatuses && { unknownStatuses }),
     };
   }
 

@@ -81,6 +81,14 @@ test('an access log line is only shortened if its hits stay visible', async (t) 
   t.equal(shownText(access, false, highlightsOf({ search: 'get curl' })), access.line);
 });
 
+test('a shortened line keeps the status of a gRPC call', async (t) => {
+  const shown = (grpcStatus: string) => {
+    const fields = { status: '200', method: 'POST', path: '/a', grpcStatus };
+    return shownText(line(1, { line: JSON.stringify(fields), fields }), false, highlightsOf({}));
+  };
+  t.same(['13', '-', ''].map(shown), ['200 POST /a  grpcStatus 13', '200 POST /a', '200 POST /a']);
+});
+
 test('any value becomes a condition that reads back as that value', async (t) => {
   for (const value of ['/a', 'a b', 'say "x"', 'a\\ b\\', '5*', '=1', 'a\nb']) {
     t.match(searchTerms(withCondition('', 'f', value, false)), [

@@ -224,6 +224,16 @@ function toCome(
   return left === 0 ? 0 : Math.max(paceOf(countBefore, before), paceOf(count, after)) * left;
 }
 
+/** Whether a window that passed shows that the change is good. */
+export function isConclusive(after: TrafficWindow, rules: GateRules): boolean {
+  return after.requests >= Math.max(1, rules.minRequests) && !mayHideErrors(after, rules);
+}
+
+/** If all calls with an unknown status had failed, that would be over the limit. */
+function mayHideErrors({ requests, unknownStatuses = 0 }: TrafficWindow, rules: GateRules): boolean {
+  return unknownStatuses > rules.maxErrorRateIncrease * requests;
+}
+
 /** The figures of a change that passed, as a sentence. */
 export function described(before: TrafficWindow | undefined, after: TrafficWindow, rules: GateRules): string {
   const { requests, errors, missingFiles = 0 } = after;
@@ -232,6 +242,8 @@ export function described(before: TrafficWindow | undefined, after: TrafficWindo
   if (requests === 0) return `no requests in ${time}, so there is nothing to compare${missing}`;
   if (requests < rules.minRequests)
     return `only ${counted(requests, 'request')} in ${time}, too few to compare (minimum ${rules.minRequests})${missing}`;
+  if (mayHideErrors(after, rules))
+    return `the log doesn't show the gRPC status of ${after.unknownStatuses} of ${requests} requests in ${time}${missing}`;
   const p95 = quantile(after.latency, 0.95);
   const usual = before === undefined ? undefined : quantile(before.latency, 0.95);
   const latency =

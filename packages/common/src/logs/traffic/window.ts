@@ -49,6 +49,8 @@ export interface TrafficWindow {
   readonly requestsBySecond?: readonly number[];
   /** Requests for files with hashed names that got a 404 or a page instead. */
   readonly missingFiles?: number;
+  /** gRPC calls whose status the log doesn't show. They aren't among the errors. */
+  readonly unknownStatuses?: number;
   /** Latencies of the requests that have one. */
   readonly latency: LatencyCounts;
   /** Only routes that were served lately, so a scanner's guesses aren't among them. Absent: unknown. */
@@ -94,6 +96,7 @@ export function sumOfWindows(
     }
   }
   const missingFiles = windows.reduce((count, window) => count + (window.missingFiles ?? 0), 0);
+  const unknownStatuses = windows.reduce((count, window) => count + (window.unknownStatuses ?? 0), 0);
   const errorsBySecond = sumOfCounts(windows.map((window) => window.errorsBySecond));
   const requestsBySecond = sumOfCounts(windows.map((window) => window.requestsBySecond));
   return {
@@ -101,6 +104,7 @@ export function sumOfWindows(
     ...(requestsBySecond.length > 0 && { requestsBySecond }),
     ...(errorsBySecond.length > 0 && { errorsBySecond }),
     ...(missingFiles > 0 && { missingFiles }),
+    ...(unknownStatuses > 0 && { unknownStatuses }),
     ...(routes.size > 0 && { routes: [...routes.values()] }),
   };
 }

@@ -86,6 +86,7 @@ export function releasedByName(name: string): ReleasedBlueprint | undefined {
 /** `since` is the first version with the fault. With `key`, it only affects services that have this key anywhere. */
 type Fault = readonly [blueprint: string, since: string, fixedIn: string, text: string, key?: string];
 
+const uncountedGrpc = "gRPC calls that fail aren't counted as errors";
 const copiedHeaders = 'clients can send the copyHeaders of forwardAuth on other routes';
 const hiddenHealth = "by default, a site's /healthz answers 200 even if all its backends are down";
 
@@ -124,6 +125,7 @@ export const releasedFaults: Readonly<Record<'data' | 'security' | 'other', read
     ['haproxy', '1.0.0', '1.7.0', "a POST that its backend doesn't answer can run twice, and isn't logged"],
     ['haproxy', '1.6.0', '1.7.0', 'a client that leaves during a restart can crash HAProxy 2.6'],
     ['haproxy', '1.0.0', '1.8.0', hiddenHealth],
+    ['haproxy', '1.0.0', '1.8.0', uncountedGrpc],
     ['keepalived', '1.0.0', '1.1.0', "the program doesn't start on Python 3.10"],
     ['keycloak', '1.0.0', '1.1.0', "new groups and clients' service accounts aren't added to a realm"],
     ['keycloak', '1.0.0', '1.1.0', "the device flow's settings are reset"],
@@ -136,8 +138,11 @@ export const releasedFaults: Readonly<Record<'data' | 'security' | 'other', read
     ['nginx', '1.0.0', '1.8.0', hiddenHealth, 'upstreams'],
     ['nginx', '1.0.0', '1.8.0', hiddenHealth, 'memberPort'],
     ['nginx-lb', '1.0.0', '1.8.0', hiddenHealth],
+    ['nginx', '1.0.0', '1.8.0', uncountedGrpc, 'upstreams'],
+    ['nginx', '1.0.0', '1.8.0', uncountedGrpc, 'memberPort'],
     ['nginx-lb', '1.0.0', '1.5.0', "a proxy_set_header in extraConfig removes Shoal's headers"],
     ['nginx-lb', '1.1.0', '1.5.0', "logrotate can't make it reopen its logs on Debian"],
+    ['nginx-lb', '1.0.0', '1.8.0', uncountedGrpc],
     ['openldap', '1.0.0', '1.1.0', "the server doesn't start on Debian 13 or Python 3.10"],
     ['postgresql', '1.0.0', '1.2.0', 'a primary that accepts no connections counts as healthy'],
     ['postgresql', '1.0.0', '1.4.0', 'a service such as db also collects the log of db-2 on the same node'],

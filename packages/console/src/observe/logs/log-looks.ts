@@ -1,16 +1,17 @@
 import type { LogLine } from '@shoal/common';
-import { escapeInvisible } from '@shoal/common/words';
+import { escapeInvisible, grpcStatusOf } from '@shoal/common/words';
 import { formatNumber } from '../../data/lib/format.js';
 
 /** A collapsed entry shows at most this much. */
 const preview = { lines: 3, characters: 600 } as const;
 
-/** The color of a line: by its level, or by its HTTP status. */
+/** The color of a line: by its level, or by its HTTP or gRPC status. */
 export function severity(line: LogLine): 'bad' | 'warn' | undefined {
   const level = (line.fields['level'] ?? '').toLowerCase();
   if (/^(emerg|alert|crit|fatal|err)/.test(level)) return 'bad';
   if (level.startsWith('warn')) return 'warn';
-  const status = Number(line.fields['status']);
+  const { grpcStatus = '' } = line.fields;
+  const status = /^\d+$/.test(grpcStatus) ? grpcStatusOf(grpcStatus).status : Number(line.fields['status']);
   if (status >= 500) return 'bad';
   return status >= 400 ? 'warn' : undefined;
 }

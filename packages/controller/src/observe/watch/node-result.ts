@@ -1,6 +1,7 @@
 import {
   type EvidenceView,
   type GateRules,
+  isConclusive,
   isIdle,
   judge,
   type ServiceEvidence__Output,
@@ -89,10 +90,9 @@ function atBalancers({
   if (isOver && before?.ms !== 0 && isIdle(before, rules) && isUnused && after.requests === 0)
     return { gap: `${seenBy} sent it no requests` };
   const judgment = judge(before, { ...after, missingFiles }, rules);
-  const isEnough = after.requests >= rules.minRequests;
   const longestMs = Math.max(2 * rules.observeMs, starvedMs) + starvedMs;
   if (ms < longestMs && (judgment.verdict !== 'pass' || pooled.isStarving)) return undefined;
   if (judgment.verdict !== 'pass') return { gap: `${seenBy} didn't report enough of its requests` };
   const text = `${seenBy}: ${judgment.reason}`;
-  return isEnough ? { found: text, warning: judgment.warning } : { gap: text };
+  return isConclusive(after, rules) ? { found: text, warning: judgment.warning } : { gap: text };
 }

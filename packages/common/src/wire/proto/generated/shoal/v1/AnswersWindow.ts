@@ -24,6 +24,10 @@ export interface AnswersWindow {
    * `requests`, likewise.
    */
   'requestsBySecond'?: (number)[];
+  /**
+   * gRPC calls whose status the log doesn't show.
+   */
+  'unknownStatuses'?: (number);
 }
 
 /**
@@ -48,4 +52,8 @@ export interface AnswersWindow__Output {
    * `requests`, likewise.
    */
   'requestsBySecond': (number)[];
+  /**
+   * gRPC calls whose status the log doesn't show.
+   */
+  'unknownStatuses': (number);
 }
