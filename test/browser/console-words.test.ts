@@ -13,7 +13,10 @@ interface Logic {
   rotationState(view: object, now: number): { kind: string; others?: readonly string[]; isStuck?: boolean };
   formatBytes(bytes: number): string;
   batchesOf(nodes: readonly object[]): readonly { number: number; nodes: readonly object[] }[];
-  drainState(node: object): { isRequested: boolean; title: string; detail: string } | undefined;
+  drainState(
+    node: object,
+    obstacles?: object[],
+  ): { isRequested: boolean; title: string; detail: string } | undefined;
   servedElsewhere(service: string, name: string, nodes: readonly object[]): boolean;
   typeWords(schema: object): string;
   limitWords(schema: object): readonly string[];
@@ -102,6 +105,21 @@ test('the console describes drained nodes, and whether other nodes serve', async
   const asked = { ...node, drainAsked: ['*'] };
   t.match(logic.drainState(asked), { isRequested: true, detail: /hasn’t confirmed this yet for web/ });
   t.match(logic.drainState({ ...asked, draining: ['web'] }), { isRequested: true, detail: '' });
+  const confirmed = { ...asked, draining: ['web'] };
+  t.match(logic.drainState(confirmed), { title: /^Draining/ });
+  t.match(logic.drainState(confirmed, [{ text: 'lb on edge is offline', isFinal: false }]), {
+    title: /^Draining/,
+    detail: 'Not drained yet: lb on edge is offline.',
+  });
+  t.match(logic.drainState(confirmed, []), { title: /is drained/ });
+  t.match(
+    logic.drainState({
+      ...node,
+      services: [{ service: 'web', cutOff: true, warning: 'why' }],
+      draining: ['web'],
+    }),
+    { title: /can’t reach a primary/, detail: 'web: why.' },
+  );
   t.match(logic.drainState({ ...asked, connected: false }), { detail: /when it reconnects/ });
   const others = (change: object) =>
     logic.servedElsewhere('web', 'a', [node, { ...node, name: 'b', ...change }]);

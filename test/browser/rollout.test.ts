@@ -118,9 +118,7 @@ async function drain(t: Test, { page, cluster }: Story): Promise<void> {
   t.equal(await dialog.getByText('No other node serves').count(), 0, 'two others do');
   await checkLooks(t, page, 'node-drain');
   await dialog.getByRole('button', { name: 'Drain' }).click();
-  await page
-    .getByText('The node is drained: load balancers are asked to send no new requests there')
-    .waitFor();
+  await page.getByText('Draining the node: load balancers are asked to send no new requests there').waitFor();
   await page.getByText('hasn’t confirmed').waitFor({ state: 'detached' });
   await page.getByRole('figure').filter({ hasText: 'Requests, web' }).getByText(/\d\/s/).waitFor();
   await page
@@ -128,9 +126,10 @@ async function drain(t: Test, { page, cluster }: Story): Promise<void> {
     .filter({ hasText: 'Latency, web' })
     .getByText(/p95 [\d.]+ ms/)
     .waitFor();
+  await page.getByText('The node is drained. No requests arrive.').waitFor({ timeout: 90_000 });
   await checkLooks(t, page, 'node-drained');
   await goTo(page, 'Nodes');
-  await page.locator('tr[data-node="node-2"]').getByText('drained').waitFor();
+  await page.locator('tr[data-node="node-2"]').getByText('draining').waitFor();
   await checkLooks(t, page, 'nodes-drained');
   await planWithDrained(t, page);
   await goTo(page, 'Nodes');

@@ -515,7 +515,7 @@ export const subjects: readonly Subject[] = [
   subject(
     [
       controller('observe/watch/ serve/status/host-'),
-      agent('cluster/host-state. cluster/link/request-handlers.'),
+      agent('cluster/host-state. cluster/link/request-handlers. converge/attempt/drain. converge/drain/'),
       ['packages/cli/src/commands/fleet/drain.'],
     ],
     [lab('rollouts/rollout-reports.')],

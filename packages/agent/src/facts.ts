@@ -60,6 +60,7 @@ export function gossipFacts({ node, identity, lease, converger, releases }: Agen
       voters?.includes(node.name) ? name : [],
     ),
     refused: converger.inForce().kept?.refused ?? [],
+    cutOff: converger.cutOff(),
     draining: converger.draining(),
     surges: converger.surges(),
     phases: converger.phases(),

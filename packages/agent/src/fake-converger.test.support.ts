@@ -78,6 +78,14 @@ export class FakeConverger implements Converger {
     return this.drained;
   }
 
+  async awaitedBalancers(): Promise<readonly string[]> {
+    return [];
+  }
+
+  cutOff(): readonly string[] {
+    return [];
+  }
+
   async openRequests(): ReturnType<Converger['openRequests']> {
     return { awaited: '', open: '', requests: 0 };
   }

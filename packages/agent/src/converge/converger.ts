@@ -114,6 +114,10 @@ export interface Converger {
   drain(services: readonly string[]): Promise<void>;
   /** What such a service is still working on. The first call starts the time limits. */
   openRequests(service: string): Promise<OpenState>;
+  /** Describes the load balancers that may still use a drained service. Call it until there are none. */
+  awaitedBalancers(service: string): Promise<readonly string[]>;
+  /** The services that reach no primary through one of their local proxies or tunnels. */
+  cutOff(): readonly string[];
   /** Members or lease changed: renders the templates again after a short delay, and applies them. */
   factsChanged(): void;
 }

@@ -47,6 +47,7 @@ import { RenderedInForce } from './render/rendered-in-force.js';
 import { RenderingCache } from './render/rendering-cache.js';
 import { ServiceReports } from './reports/service-reports.js';
 import { NodeTasks } from './tasks/node-tasks.js';
+import { PrimaryWatch } from './watcher/primary-watch.js';
 import { reviveService } from './watcher/revive-service.js';
 import { ServiceWatcher } from './watcher/service-watcher.js';
 import { withReloadLock } from './workers/host-locks.js';
@@ -86,10 +87,19 @@ export function createConverger(options: ConvergerOptions): Converger {
   const rendering = new HostRendering({ ...base, addresses });
   const inForce = new RenderedInForce(host, rendering, logger);
   const drift = new DriftRecord({ ...base, intervalMs: options.driftIntervalMs ?? 10_000 });
-  const drains = new Drains(
-    reportChanged,
-    () => host.state.current.kept?.refused.filter((name) => isStandby(name, facts())) ?? [],
-  );
+  const drains: Drains = new Drains(reportChanged, () => [
+    ...(host.state.current.kept?.refused.filter((name) => isStandby(name, facts())) ?? []),
+    ...primaries.drained,
+  ]);
+  const primaries: PrimaryWatch = new PrimaryWatch({
+    ...base,
+    isChanging: (name) => workers.of(name).isReserved,
+    changed: () => {
+      drains.updateStandby();
+      reportChanged();
+    },
+    stopping: stop.stopping,
+  });
   const progress = new Progress({ ...base, clock: host.clock });
   const tasks = new NodeTasks({ ...base, controller: options.tasks, stopping: stop.stopping });
   const ahead = new FetchAhead({
@@ -159,6 +169,7 @@ export function createConverger(options: ConvergerOptions): Converger {
     driftRepair,
     driftWatch,
     follow,
+    primaries,
     check: new ManifestCheck(parts),
     reports: new ServiceReports({ ...forCommands, run: host.run }),
     actions: new ServiceActions({ ...forCommands, host, tasks }),

@@ -117,6 +117,7 @@ export class HostConverger implements Converger {
     void stopOrphanedCopies(left, this.#deps);
     driftWatch.start();
     follow.start();
+    void this.#deps.primaries.run();
     this.#deps.tasks.watch();
     // A process that has just started may not handle a reload yet.
     void watcher.allUp(healthyWithinMs, stop.stopping).then(() => {
@@ -250,6 +251,10 @@ export class HostConverger implements Converger {
     return this.#deps.drains.names;
   }
 
+  cutOff(): readonly string[] {
+    return this.#deps.primaries.cutOff;
+  }
+
   phases(): ReturnType<Converger['phases']> {
     const { drains } = this.#deps;
     // After an operator's drain, an instance doesn't even get requests for assets.
@@ -264,6 +269,10 @@ export class HostConverger implements Converger {
 
   openRequests(service: string): Promise<OpenState> {
     return this.#deps.operatorDrains.look(service);
+  }
+
+  awaitedBalancers(service: string): Promise<readonly string[]> {
+    return this.#deps.operatorDrains.awaitedBalancers(service);
   }
 
   async drain(services: readonly string[]): Promise<void> {

@@ -9,6 +9,7 @@ import {
   type TaggedService,
   withServices,
 } from '@shoal/common';
+import { cutOffTag } from './cut-off-tag.js';
 import { type PrimaryClaim, primaryTag } from './primary-tag.js';
 import { refusedTag } from './refused-tag.js';
 import { holdTag, isHolding, mixTag, phaseTag, type ReleasePhase, versionTag } from './release-tags.js';
@@ -40,6 +41,8 @@ export interface NodeFacts {
   readonly votes?: readonly string[];
   /** Services that run a refused version. Default: none. */
   readonly refused?: readonly string[];
+  /** Services that reach no primary. Default: none. */
+  readonly cutOff?: readonly string[];
   /** Temporary second copies, by service. Default: none. */
   readonly surges?: ReadonlyMap<string, SurgePorts>;
   /** Default: none. */
@@ -59,7 +62,7 @@ type Tags = Readonly<Record<string, string>>;
 /**
  * The node's tags: `role`, `id` (cluster), `site`, `ver`, `tier`, `lease` (see `leaseTag`), `rev`, `pri` (see `primaryTag`),
  * `vote` (see `voterTag`), `ref` (see `refusedTag`), `srg` (see `surgeTag`), `chg`, `rel`, `mix` and `hold` (see release-tags.ts),
- * `drain` as `web,api` or `*` if anything drains,
+ * `cut` (see `cutOffTag`), `drain` as `web,api` or `*` if anything drains,
  * and `svc` as `web:h,api:u` (h healthy, u unhealthy, ? unknown). If the services
  * don't fit, `allServicesTag` has all of them, and `svc` ends with the number of those that it leaves out, such as
  * `+3`. If that isn't enough, the site's name is cut.
@@ -93,6 +96,7 @@ function tagsWith(facts: NodeFacts, entries: number, limit: number): Tags {
     ...primaryTag(facts.primaries ?? []),
     ...voterTag(facts.votes ?? []),
     ...refusedTag(facts.refused ?? []),
+    ...cutOffTag(facts.cutOff ?? []),
     ...(facts.surges && surgeTag(facts.surges)),
     ...(facts.phases && phaseTag(facts.phases, entries)),
     ...(facts.holdAnswers && holdTag(facts.holdAnswers, entries)),

@@ -16,3 +16,16 @@ export function drainedWords(drained: readonly Pick<DrainedNode, 'node' | 'servi
 export function balancerName({ balancer, node }: Pick<BalancerUsage, 'balancer' | 'node'>): string {
   return balancer === '' ? 'a load balancer' : `${balancer} on ${node}`;
 }
+
+/** Describes whether a load balancer uses a node. */
+export function usageWords(usage: BalancerUsage): string {
+  const { service, state, reason } = usage;
+  const words = {
+    used: `still uses it for ${service}`,
+    unused: `doesn't use it for ${service}`,
+    'last-resort': `keeps using it, because no other node serves ${service}`,
+    changing: 'is applying a change',
+    unknown: reason,
+  };
+  return `${balancerName(usage)} ${words[state]}`;
+}

@@ -2,12 +2,16 @@ import type { NodeView } from '@shoal/common';
 import type { JSX } from 'preact';
 import { call } from '../data/api/operations.js';
 import { drainState, servedElsewhere } from '../data/lib/draining.js';
+import { usePoll } from '../data/lib/use-poll.js';
 import { useRequest } from '../data/lib/use-request.js';
 import { applyEvent, cluster } from '../data/state/cluster.js';
 import { useRights } from '../data/state/session.js';
 import { useStore } from '../data/state/store.js';
 import { Dialog, DialogActions } from '../ui/dialog.js';
 import { ErrorNotice, Notice } from '../ui/notice.js';
+
+/** In milliseconds. */
+const checkEveryMs = 3000;
 
 /** Says that a node or some of its services are drained, and why. Operators can undrain it. */
 export function DrainNotice({ node, mayDrain }: { node: NodeView; mayDrain: boolean }): JSX.Element | null {
@@ -16,7 +20,20 @@ export function DrainNotice({ node, mayDrain }: { node: NodeView; mayDrain: bool
   const requests = hasWholeNode
     ? [{}]
     : node.drainAsked.filter((service) => service !== '*').map((service) => ({ service }));
-  const state = drainState(node);
+  const { name, drainAsked } = node;
+  const subject = `${name} ${drainAsked}`;
+  const { data, error: checkError } = usePoll(
+    async (signal) =>
+      drainAsked.length === 0
+        ? undefined
+        : { subject, ...(await call('node.check-drain', { name }, signal)) },
+    checkEveryMs,
+    [subject],
+  );
+  const state = drainState(
+    node,
+    data?.subject === subject && checkError === undefined ? data.obstacles : undefined,
+  );
   if (state === undefined) return null;
   const undrain = () =>
     run(async () => {

@@ -138,11 +138,12 @@ export function DriftMark({ node }: { node: NodeView }): JSX.Element | null {
 /** Shows that a node is drained, by an operator or for a change. */
 export function DrainMark({ node }: { node: NodeView }): JSX.Element | null {
   if (node.drainAsked.length > 0) {
-    return <Badge shown={look('warn', 'down', 'drained', 'Drained by an operator, or for maintenance')} />;
+    return <Badge shown={look('warn', 'down', 'draining', 'Requested by an operator, or for maintenance')} />;
   }
   const draining = drainingUnlessStopped(node);
   if (draining.length === 0) return null;
-  return <Badge shown={look('busy', 'down', 'draining', `Draining for a change: ${draining.join(', ')}`)} />;
+  const why = node.services.some(({ cutOff }) => cutOff) ? 'until it reaches its primary' : 'for a change';
+  return <Badge shown={look('busy', 'down', 'draining', `Draining ${why}: ${draining.join(', ')}`)} />;
 }
 
 export function RevisionBadge({ status }: { status: RevisionStatus }): JSX.Element {

@@ -53,6 +53,7 @@ class Journey {
       'traffic.query': this.period,
       'node.get': { name: 'node-2' },
       'node.balancers': { name: 'node-2' },
+      'node.check-drain': { name: 'node-2' },
       'node.check-removal': { name: 'node-2' },
       'route.list': { service: 'web' },
       'release.list': { name: 'web' },

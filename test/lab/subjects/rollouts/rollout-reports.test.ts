@@ -19,10 +19,11 @@ const shop = {
   params: { package: 'python3', command: ['python3', '-m', 'http.server', '-d', '/srv', '8080'], port: 8080 },
 };
 const web = { blueprint: 'nginx', nodes: ['web1'], params: { body: 'web1' } };
-const apply = (service: string, backend: object) => {
+const specOf = (service: string, backend: object) => {
   const services = { [service]: backend, lb: { blueprint: 'haproxy', nodes: ['edge'], params: { service } } };
-  return cluster.apply(JSON.stringify({ cluster: 'shoal', services }), 'a test');
+  return JSON.stringify({ cluster: 'shoal', services });
 };
+const apply = (service: string, backend: object) => cluster.apply(specOf(service, backend), 'a test');
 const node = (line: string) => cluster.shoal(['node', ...line.split(' ')], { check: false });
 
 /** The different answers to a few requests. */
@@ -77,11 +78,37 @@ t.test('an undrain waits for the load balancer', async (t) => {
   t.same(await answers(), ['web1', 'web2']);
 });
 
-t.test("a load balancer that can't be asked is named", async (t) => {
+const release = (number: string) => {
+  const backend = { ...shop, params: { ...shop.params, environment: { RELEASE: number } } };
+  return cluster.shoal(['apply', '-', '--yes'], {
+    input: specOf('shop', backend),
+    check: false,
+    timeoutMs: 300_000,
+  });
+};
+const pids = () => Promise.all(shop.nodes.map((name) => lab.host(name).mainPid('shoal-app-shop')));
+
+t.test("a load balancer that can't be asked fails a drain", async (t) => {
   await edge.exec('systemctl stop shoal-agent');
-  t.match(await node('drain web1 --wait --timeout 30s'), {
-    code: 0,
-    stdout: /not verified: lb on edge is offline/,
+  t.match(await node('drain web1 --wait --timeout 5s'), {
+    code: 6,
+    stderr: /web1 isn't drained after 5s: lb on edge is offline/,
   });
   t.same(await answers(), ['web1', 'web2']);
+  await node('undrain web1');
+});
+
+t.test('a release stops no instance that it may use', async (t) => {
+  const before = await pids();
+  const { code, stdout, stderr } = await release('2');
+  t.comment(stdout + stderr);
+  t.not(code, 0);
+  t.match(stdout + stderr, /left running, because lb on edge may still use it.*Start or repair/s);
+  t.same([await pids(), await answers()], [before, ['web1', 'web2']]);
+});
+
+t.test('once its host is down, it delays neither a release nor a drain', async (t) => {
+  await edge.powerCut();
+  t.match(await release('3'), { code: 0 });
+  t.match(await node('drain web1 --wait'), { code: 0, stdout: /web1 is drained/ });
 });

@@ -149,6 +149,7 @@ export const actions: Readonly<Record<string, Action>> = {
       'lb2/replica1',
     ],
     impact: ({ host }) => (isBalancer(host.name) ? 'failover' : 'write-failover'),
+    prepare: keepOneInstanceConnected,
     begin: ({ testbed, host, other }) => testbed.cluster.lab.cut(host, other),
     finish: ({ testbed, host, other }) => testbed.cluster.lab.heal(host, other),
   },
@@ -233,13 +234,26 @@ function stopsWrites({ host }: Context): Impact {
 
 /** Clients check what the command reports, before the next step can change it. */
 async function drain({ operator, testbed, host }: Context): Promise<void> {
-  if (!(await operator.shoal(`node drain ${host.name} --wait --timeout 20s`)).includes('gets no requests'))
+  if (!(await operator.shoal(`node drain ${host.name} --wait --timeout 45s`)).includes('gets no requests'))
     return;
   const since = Date.now();
   await delay(2000);
   const { length } = testbed.requests.filter(({ node, sent }) => node === host.name && sent > since);
   const text = `${host.name} "gets no requests", but answered ${length} in the next 2 s`;
   if (length > 0) operator.findings.push({ check: 'false-drain', text });
+  if (testbed.requests.some(({ primary, sent }) => primary === host.address && sent > since))
+    operator.findings.push({
+      check: 'false-drain',
+      text: `${host.name} is "drained", but still the primary`,
+    });
+}
+
+/** With one primary at each end of the link between the shop's two nodes, neither instance could serve. */
+async function keepOneInstanceConnected({ operator, host, other }: Context): Promise<void> {
+  if ([host.name, other.name].sort().join() !== 'n1,n2') return;
+  const { services } = JSON.parse(await operator.shoal('node show n3 --json')) as NodeView;
+  if (!services.some(({ service, primary }) => service === 'cache' && primary))
+    await operator.shoal('service run cache switchover to=n3 --yes');
 }
 
 function deploy({ operator }: Context): Promise<void> {

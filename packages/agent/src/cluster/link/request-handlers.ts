@@ -7,6 +7,7 @@ import {
   type ResponseBody,
 } from '@shoal/common';
 import type { Converger } from '../../converge/converger.js';
+import { checkAgentPort } from '../../converge/drain/silent-balancers.js';
 import { findData } from '../../host/find-data.js';
 import type { Membership } from '../../membership/membership.js';
 import { idleConnections } from '../../observe/host/idle-connections.js';
@@ -52,6 +53,10 @@ export function requestHandlers(deps: HandlerDeps): RequestHandlers {
       };
     },
     openRequests: ({ service }) => converger.openRequests(service),
+    reach: async ({ addresses }) => {
+      const ports = await Promise.all(addresses.map(checkAgentPort));
+      return { unreachable: addresses.filter((_, at) => ports[at] === 'unreachable') };
+    },
     answers: (request) => telemetry.traffic.answers(request),
     findPrograms: () =>
       orError(async () => ({ programsJson: JSON.stringify(await converger.findPrograms()) })),

@@ -41,20 +41,28 @@ export async function awaitDisruption(service: string, attempt: Waiting, undone?
   progress.event(service, step, 'done', 'it can be restarted now');
 }
 
+/** Whether a manifest may cost requests: it is a rollback, is rolled out all at once, or replaces a refused version. */
+export function allowsDowntime(
+  service: string,
+  { host, journal }: Pick<Waiting, 'host' | 'journal'>,
+): boolean {
+  const { purpose, gate } = journal.begin;
+  const isRefused = host.state.current.kept?.refused.includes(service) === true;
+  return purpose === 'manifest' && (gate?.keepsAvailable !== true || isRefused);
+}
+
 async function obstacleNow(
   service: string,
   { host, journal, drains, facts }: Waiting,
   undone: Undone | undefined,
 ): Promise<Obstacle | undefined> {
-  const { purpose, gate, manifest } = journal.begin;
+  const { manifest } = journal.begin;
   const { node, members } = facts();
   const definition = manifest.services.find(({ name }) => name === service);
-  const isRefused = host.state.current.kept?.refused.includes(service) === true;
   const obstacle = disruptionObstacle({
     ...disruptionOf({ service, node: node.name, members, definition }, 'drained'),
     own: { node: node.name, state: drains.has(service) ? 'drained' : 'serving' },
-    allowsDowntime:
-      undone !== undefined || (purpose === 'manifest' && (gate?.keepsAvailable !== true || isRefused)),
+    allowsDowntime: undone !== undefined || allowsDowntime(service, { host, journal }),
   });
   const running = undone ?? host.state.current.services.find(({ name }) => name === service);
   // Its own tag doesn't follow its health during a change.

@@ -1,14 +1,19 @@
-import { backendId, formatDuration, listed } from '@shoal/common';
+import { backendId, coded, formatDuration, listed } from '@shoal/common';
+import { StepError } from '../../host/step-error.js';
 import { attemptSignals, Interrupted, neverSuperseded, throwIfStopped } from '../context/signals.js';
 import { guardsOf } from '../drain/guards.js';
 import { OpenRequests } from '../drain/open-requests.js';
 import { type PeerAvailability, peerAvailability } from '../drain/peer-availability.js';
 import { type DrainProgress, drainProgress } from '../drain/progress.js';
+import { lostBalancers, SilentBalancers } from '../drain/silent-balancers.js';
 import type { RenderedDrain, RenderedService } from '../model/rendered.js';
 import { isStopped } from '../model/state.js';
 import type { AttemptContext } from './attempt-context.js';
+import { allowsDowntime } from './await-disruption.js';
 import { finishRequests } from './finish-requests.js';
+import { healthOf } from './gate.js';
 import { announceChange, releaseRequests } from './hold.js';
+import { triggers } from './triggers.js';
 
 /** Name of the drain step in events. */
 const step = 'drain';
@@ -17,6 +22,8 @@ const step = 'drain';
 const lookMs = 100;
 /** How often to ask load balancers, in milliseconds. */
 const askMs = 250;
+/** How long a change that can be refused waits for them, unless its blueprint has a limit. In milliseconds. */
+const longestWaitMs = 60_000;
 
 type Draining = Pick<
   AttemptContext,
@@ -36,7 +43,7 @@ type Draining = Pick<
  * Asks load balancers to stop using a service, and waits until it has no requests. The request is in the journal
  * first, so that the next agent repeats it if this one is killed. A service that an operator has drained goes
  * through the same wait, because the drain may be new or may be cancelled meanwhile. A service that no other
- * node serves isn't drained.
+ * node serves isn't drained. Throws StepError if a load balancer keeps using it, and the change can be refused.
  */
 export async function drainService(
   service: string,
@@ -57,21 +64,38 @@ export async function drainService(
     : 'asked load balancers to send no new requests';
   const outer = drain.outerMs ? `; outer load balancers get ${formatDuration(drain.settleMs)} to notice` : '';
   progress.event(service, step, 'started', request + outer);
-  const result = await waitUntilDrained(service, drain, attempt);
+  const mayRefuse = !isRollback && (await isRefusable(service, attempt));
+  const result = await waitUntilDrained(service, drain, attempt, { mayRefuse });
   progress.event(service, step, 'done', result);
 }
 
-/** Waits until new requests stop, and then for the open ones. `port`: of the second copy there instead. */
+/** What follows the cluster, such as a new certificate, can't wait. A stop, and the repair of an unhealthy instance, must not. */
+async function isRefusable(service: string, attempt: Draining): Promise<boolean> {
+  const { trigger, host } = attempt;
+  if (triggers[trigger].isUpdate || trigger === 'stop' || allowsDowntime(service, attempt)) return false;
+  const running = host.state.current.services.find(({ name }) => name === service);
+  if (running === undefined || isStopped(service, host.state.current)) return false;
+  return (await healthOf(running, host)).healthy;
+}
+
+interface Wait {
+  /** Of the second copy, if the wait is for that. */
+  readonly port?: number;
+  readonly mayRefuse?: boolean;
+}
+
+/** Waits until new requests stop, and then for the open ones. */
 async function waitUntilDrained(
   service: string,
   drain: RenderedDrain,
   attempt: Draining,
-  port = 0,
+  wait: Wait,
 ): Promise<string> {
+  const { port = 0 } = wait;
   const { host, drains, progress } = attempt;
   const begun = host.clock.elapsed();
   const requests = new OpenRequests({ service, port, hasSurge: drains.surges.has(service) }, attempt);
-  const { state, doubts } = await waitForLastRequest(service, drain, requests, attempt, port);
+  const { state, doubts } = await waitForLastRequest(service, drain, requests, attempt, wait);
   if (port === 0) announceChange(service, 'changing', attempt);
   if (drain.settleMs > 0)
     await finishRequests(service, step, requests.watch(drain, host.clock.elapsed() - begun), attempt);
@@ -88,18 +112,25 @@ async function waitForLastRequest(
   drain: RenderedDrain,
   requests: OpenRequests,
   attempt: Draining,
-  port: number,
+  { port = 0, mayRefuse = false }: Wait,
 ): Promise<{ readonly state: DrainProgress; readonly doubts: string[] }> {
-  const { host, signals, progress, traffic, journal } = attempt;
+  const { host, signals, progress, traffic, journal, drains, facts } = attempt;
   const { clock } = host;
   const begun = clock.elapsed();
   // In a rollback, a load balancer may not yet report that it has just added the node. A guard brings other clients.
   const trustsPools = !journal.failure() && guardsOf(service, host.state.current.services).length === 0;
+  const silent = new SilentBalancers({ clock, facts });
+  const refusalMs = drain.limitMs ?? Math.max(drain.timeoutMs, longestWaitMs);
+  const isPooled = drain.settleMs > 0 && journal.begin.gate?.pooled?.includes(service);
   let confirmedAt: number | undefined;
   for (let isReported = false; ; await clock.sleep(askMs, signals.wakes)) {
     // A blueprint without time to settle expects no load balancer to follow.
     const answer = drain.settleMs > 0 ? await requests.ask() : undefined;
-    const pending = [...(answer?.pending ?? [])];
+    const unasked = answer?.silent ?? (isPooled ? lostBalancers(facts()) : []);
+    // Load balancers keep their last instance.
+    const canLeave = drains.surges.has(service) || elsewhereNow(service, facts) === 'serves';
+    const blocking = mayRefuse && canLeave ? [...(answer?.pending ?? []), ...silent.awaited(unasked)] : [];
+    const pending = [...new Set([...blocking, ...(answer?.pending ?? [])])];
     if (drain.settleMs > 0 && isFollowedHere(service, attempt) && isPooledHere(service, port, attempt))
       pending.push("this node's load balancer still uses it");
     const isConfirmed = trustsPools && answer?.confirmed && (await requests.hasOnlyBalancers());
@@ -113,8 +144,11 @@ async function waitForLastRequest(
       confirmedMs: confirmedAt === undefined ? undefined : clock.elapsed() - confirmedAt,
     });
     if (state === 'waiting') continue;
-    if (pending.length === 0 || elapsedMs >= drain.timeoutMs)
+    if (blocking.length > 0 && elapsedMs >= refusalMs)
+      throw new StepError(coded('drain-missed', { detail: listed(blocking, 3, '; ') }));
+    if (blocking.length === 0 && (pending.length === 0 || elapsedMs >= drain.timeoutMs))
       return { state, doubts: [...pending, ...(answer?.notVerified ?? [])] };
+    if (!isReported && blocking.length > 0) drains.needTime(service, refusalMs);
     if (!isReported) progress.event(service, step, 'output', `waiting, because ${listed(pending, 3, '; ')}`);
     isReported = true;
   }
@@ -159,7 +193,7 @@ export async function endSurge(service: string, given: Draining): Promise<void> 
     const attempt = { ...given, signals: attemptSignals(given.signals, neverSuperseded) };
     const settledAt = host.clock.elapsed() + drain.settleMs;
     progress.event(service, 'surge', 'output', `draining and stopping the copy on port ${port}`);
-    await uninterrupted(() => waitUntilDrained(service, drain, attempt, port));
+    await uninterrupted(() => waitUntilDrained(service, drain, attempt, { port }));
     const { stopping, ending } = attempt.signals;
     if (stopping.aborted) await host.clock.sleep(Math.max(0, settledAt - host.clock.elapsed()), ending);
     drains.surge(service, undefined);

@@ -9,7 +9,7 @@ const mostSurges = 10;
 
 /**
  * The services of this node that load balancers shouldn't use, because an attempt will interrupt them, an
- * operator drained them, or their version was refused. All are announced with the gossip tag `drain`.
+ * operator drained them, their version was refused, or they reach no primary. All are announced with the gossip tag `drain`.
  */
 export class Drains {
   readonly phases: ReleasePhases;
@@ -24,7 +24,7 @@ export class Drains {
   #stopped: readonly string[] = [];
   readonly #extraTimeMs = new Map<string, number>();
 
-  /** `changed` is called when the tag changes. `findStandby`: the refused services to drain now. */
+  /** `changed` is called when the tag changes. `findStandby`: the refused and cut-off services to drain now. */
   constructor(changed: () => void, findStandby: () => readonly string[] = () => []) {
     this.#findStandby = findStandby;
     this.#changed = changed;
@@ -61,7 +61,7 @@ export class Drains {
     this.#changed();
   }
 
-  /** Call it when the members or the refused services have changed. */
+  /** Call it when the result of `findStandby` may have changed. */
   updateStandby(): void {
     const standby = this.#findStandby().filter((service) => !this.#trusted.has(service));
     if (standby.join() === this.#standby.join()) return;

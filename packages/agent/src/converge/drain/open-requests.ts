@@ -35,6 +35,8 @@ export interface OpenState {
   /** What a restart would cut, such as `2 open requests and 1 stream`. */
   readonly open: string;
   readonly requests: number;
+  /** See `OpenRequests.problem`. */
+  readonly problem?: string;
 }
 
 type Limits = Pick<RenderedDrain, 'graceMs' | 'limitMs'>;
@@ -91,7 +93,12 @@ export class OpenRequests {
         clock.elapsed(),
       );
       const awaited = describe(requests, streamsInGrace, [limitMs, Math.min(graceMs, limitMs)]);
-      return { awaited: clock.elapsed() < end ? awaited : '', open: describe(requests, streams), requests };
+      return {
+        awaited: clock.elapsed() < end ? awaited : '',
+        open: describe(requests, streams),
+        requests,
+        problem: this.problem,
+      };
     };
     return { limitMs, look };
   }

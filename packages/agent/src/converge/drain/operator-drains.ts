@@ -1,4 +1,5 @@
 import { OpenRequests, type OpenRequestsDeps, type OpenState } from './open-requests.js';
+import { SilentBalancers } from './silent-balancers.js';
 
 /** After this long without a question, the next one starts a new wait. Milliseconds. */
 const forgetMs = 15_000;
@@ -7,9 +8,18 @@ const forgetMs = 15_000;
 export class OperatorDrains {
   readonly #deps: OpenRequestsDeps;
   readonly #waits = new Map<string, { readonly askedAt: number; look(): Promise<OpenState> }>();
+  #silent: SilentBalancers | undefined;
 
   constructor(deps: OpenRequestsDeps) {
     this.#deps = deps;
+  }
+
+  /** Describes the load balancers that may still use the service. Without the controller, none is known. */
+  async awaitedBalancers(service: string): Promise<string[]> {
+    const { host, facts } = this.#deps;
+    const { pending = [], silent = [] } = (await new OpenRequests({ service }, this.#deps).ask()) ?? {};
+    this.#silent ??= new SilentBalancers({ clock: host.clock, facts });
+    return [...pending, ...this.#silent.awaited(silent)];
   }
 
   /** Call it once the service gets no new requests, and until nothing is awaited. */
@@ -24,6 +34,7 @@ export class OperatorDrains {
   /** Call it when the drained services change. */
   reset(): void {
     this.#waits.clear();
+    this.#silent = undefined;
   }
 
   async #watch(service: string): Promise<ReturnType<OpenRequests['watch']>> {

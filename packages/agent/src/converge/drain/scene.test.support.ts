@@ -61,6 +61,7 @@ export interface Scene {
 const noAnswer: DrainAnswer__Output = {
   pending: [],
   notVerified: [],
+  silent: [],
   confirmed: false,
   balancers: [],
   ports: [],

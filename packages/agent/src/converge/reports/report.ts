@@ -11,6 +11,7 @@ import type { Encryption } from '../model/encryption.js';
 import { failureOf, failuresOf } from '../model/failures.js';
 import { hashIn, namesIn, union } from '../model/part.js';
 import type { CallProxies } from '../proxy/call-proxies.js';
+import type { PrimaryWatch } from '../watcher/primary-watch.js';
 import type { ServiceWatcher } from '../watcher/service-watcher.js';
 
 /** The parts that know something for the report. */
@@ -20,6 +21,7 @@ export interface ReportDeps {
   readonly progress: Progress;
   readonly loop: ConvergeLoop;
   readonly watcher: ServiceWatcher;
+  readonly primaries: PrimaryWatch;
   readonly drains: Drains;
   readonly calls: CallProxies;
   readonly drift: DriftRecord;
@@ -43,8 +45,9 @@ export function buildReport(deps: ReportDeps): NodeReport {
   const phase = progress.current?.phase ?? (isBusy ? 'converging' : 'idle');
   const changes = serviceChanges(deps);
   const withProxy = (status: ServiceStatus): ServiceStatus => {
-    const warning = status.stopped ? undefined : deps.calls.problemOf(status.service ?? '');
-    return { ...status, ...(warning && { warning }) };
+    if (status.stopped) return status;
+    const warning = deps.calls.problemOf(status.service ?? '');
+    return { ...status, ...(warning && { warning }), ...deps.primaries.statusOf(status.service ?? '') };
   };
   const lastFailed = lastOffer?.parts?.length
     ? changes.some(({ service = '', failedHash }) => failedHash === hashIn(lastOffer.manifest, service))

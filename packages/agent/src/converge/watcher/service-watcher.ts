@@ -7,16 +7,12 @@ import type { HealthResult, Probe } from '../context/health.js';
 import type { ConvergeListener } from '../context/listener.js';
 import { outerDrainMs } from '../drain/guards.js';
 import type { ServiceInForce } from '../model/state.js';
-import { proxyProblem } from '../proxy/local-proxy.js';
 
 /** How often to check a service's process if no event arrives, in milliseconds. */
 const processIntervalMs = 15_000;
 
 /** How often to ask a service whether it is the primary, in milliseconds. Its users wait that long after a failover. */
 const primaryIntervalMs = 1000;
-
-/** How often to check local proxies, in milliseconds, and how many checks in a row must fail. A failover takes fewer. */
-const [proxyIntervalMs, proxyMisses] = [5000, 5];
 
 /** How often to check whether all services are healthy while somebody waits for it, in milliseconds. */
 const lookForHealthMs = 50;
@@ -30,8 +26,6 @@ interface Watched {
   primarySince?: number | undefined;
   /** Of the primary. */
   generation?: number | undefined;
-  /** Why a local proxy has failed its checks, and how often in a row. */
-  proxy?: { readonly problem: string; readonly misses: number } | undefined;
   /** The service is changing, so its old health check doesn't apply. */
   changing: boolean;
 }
@@ -102,16 +96,14 @@ export class ServiceWatcher {
     const known = this.#watched.get(service.name);
     const { status = unknownStatus, health } = known ?? {};
     const primarySince = service.health?.primary === undefined ? undefined : known?.primarySince;
-    const proxy = service.localProxies && known?.proxy;
     const claim = primarySince === undefined ? {} : { primarySince, generation: known?.generation };
-    return { service, stop: new AbortController(), status, health, ...claim, proxy, changing: false };
+    return { service, stop: new AbortController(), status, health, ...claim, changing: false };
   }
 
   async #start(watched: Watched): Promise<void> {
     await this.#lookAtProcess(watched);
     void this.#watchHealth(watched);
     void this.#watchPrimary(watched);
-    void this.#watchProxies(watched);
     void this.#watchProcess(watched);
   }
 
@@ -168,24 +160,21 @@ export class ServiceWatcher {
       const ms = outerDrainMs(service, services);
       return ms === undefined ? {} : { outerDrainMs: ms };
     };
-    return [...this.#watched.values()].map(
-      ({ service, status, health, primarySince, generation, proxy }) => ({
-        service: service.name,
-        process: status.state,
-        health: health === undefined ? 'unknown' : health.healthy ? 'healthy' : 'unhealthy',
-        detail: [health?.detail, status.detail].filter(Boolean).join('; '),
-        ...(status.warning === undefined ? {} : { warning: status.warning }),
-        ...(health?.warning === undefined ? {} : { warning: health.warning }),
-        ...(proxy && proxy.misses >= proxyMisses && { warning: proxy.problem }),
-        startedAtMs: status.startedAt ?? 0,
-        restarts: status.restarts,
-        ...(status.exit === undefined ? {} : { exit: status.exit }),
-        ...(primarySince === undefined ? {} : { primarySinceMs: primarySince }),
-        ...(generation === undefined ? {} : { primaryGeneration: generation }),
-        ...outer(service),
-        ...(this.#isStopped(service.name) && stoppedStatus(status, this.#isKeptOut(service.name))),
-      }),
-    );
+    return [...this.#watched.values()].map(({ service, status, health, primarySince, generation }) => ({
+      service: service.name,
+      process: status.state,
+      health: health === undefined ? 'unknown' : health.healthy ? 'healthy' : 'unhealthy',
+      detail: [health?.detail, status.detail].filter(Boolean).join('; '),
+      ...(status.warning === undefined ? {} : { warning: status.warning }),
+      ...(health?.warning === undefined ? {} : { warning: health.warning }),
+      startedAtMs: status.startedAt ?? 0,
+      restarts: status.restarts,
+      ...(status.exit === undefined ? {} : { exit: status.exit }),
+      ...(primarySince === undefined ? {} : { primarySinceMs: primarySince }),
+      ...(generation === undefined ? {} : { primaryGeneration: generation }),
+      ...outer(service),
+      ...(this.#isStopped(service.name) && stoppedStatus(status, this.#isKeptOut(service.name))),
+    }));
   }
 
   async #watchHealth(watched: Watched): Promise<void> {
@@ -216,22 +205,6 @@ export class ServiceWatcher {
         this.#listener.reportChanged();
       }
       await this.#clock.sleep(untilNextRound(primaryIntervalMs, this.#clock.elapsed()), stop.signal);
-    }
-  }
-
-  async #watchProxies(watched: Watched): Promise<void> {
-    const { service, stop } = watched;
-    while (service.localProxies !== undefined && !stop.signal.aborted) {
-      let problem: string | undefined;
-      for (const proxy of service.localProxies) {
-        const { healthy, detail } = await this.#probe({ url: `http://${proxy.status}/`, timeoutMs: 2000 });
-        if (!healthy) problem = proxyProblem(proxy, detail);
-      }
-      const misses = (watched.proxy?.misses ?? 0) + 1;
-      const isNews = misses === proxyMisses || (misses > proxyMisses && problem !== watched.proxy?.problem);
-      watched.proxy = problem === undefined ? undefined : { problem, misses };
-      if (isNews) this.#listener.reportChanged();
-      await this.#clock.sleep(untilNextRound(proxyIntervalMs, this.#clock.elapsed()), stop.signal);
     }
   }
 

@@ -1,4 +1,12 @@
-import { failureText, type GatePolicy, gateRules, judge, quorumOf, type TrafficWindow } from '@shoal/common';
+import {
+  failureText,
+  type GatePolicy,
+  gateRules,
+  judge,
+  listed,
+  quorumOf,
+  type TrafficWindow,
+} from '@shoal/common';
 import { handOverRefusal } from '../../converge/attempt/hand-over.js';
 import type { Converger } from '../../converge/converger.js';
 import { drainProgress } from '../../converge/drain/progress.js';
@@ -16,6 +24,8 @@ const lookMs = 250;
 const beforeMs = 60_000;
 /** How long a drained primary gets to switch over by itself, ms. */
 const switchoverMs = 30_000;
+/** How long load balancers get to stop using the host, ms. */
+const balancersMs = 60_000;
 /** For services whose blueprint doesn't define a drain. */
 const usualDrain: RenderedDrain = { on: 'restart', quietMs: 2000, settleMs: 3000, timeoutMs: 30_000 };
 
@@ -26,7 +36,7 @@ export type Baseline = Readonly<Record<string, TrafficWindow | undefined>>;
 type Waiting = Pick<TaskContext, 'signal' | 'progress'> & Partial<Pick<TaskContext, 'params'>>;
 
 export interface ServiceCheckDeps {
-  readonly converger: Pick<Converger, 'inForce' | 'report' | 'openRequests'>;
+  readonly converger: Pick<Converger, 'inForce' | 'report' | 'openRequests' | 'awaitedBalancers'>;
   readonly traffic: Pick<TrafficReader, 'window' | 'lastSeen'> & Partial<Pick<Traffic, 'expectRoutes'>>;
   readonly clock: Clock;
 }
@@ -62,12 +72,34 @@ export class ServiceChecks {
     });
   }
 
+  /** Then waits until the load balancers have confirmed that. Returns those that haven't at the time limit. */
+  async balancers({ signal, progress }: Waiting): Promise<string | undefined> {
+    const { converger, clock } = this.#deps;
+    const end = clock.elapsed() + balancersMs;
+    for (;;) {
+      const texts = this.#pooled().map(async (name) =>
+        (await converger.awaitedBalancers(name)).map((text) => `${name}: ${text}`),
+      );
+      const awaited = listed((await Promise.all(texts)).flat(), 3, '; ');
+      signal.throwIfAborted();
+      if (awaited === '' || clock.elapsed() >= end) return awaited || undefined;
+      progress(`draining ${awaited}`);
+      await clock.sleep(4 * lookMs, signal);
+    }
+  }
+
+  /** A blueprint without time to settle expects no load balancer to follow. */
+  #pooled(): string[] {
+    const { services, stopped = [] } = this.#deps.converger.inForce();
+    return services.flatMap(({ name, drain }) =>
+      drain?.settleMs === 0 || stopped.includes(name) ? [] : name,
+    );
+  }
+
   /** Then waits for the requests that are still open, up to their time limits. */
   async finishRequests({ signal, progress }: Waiting): Promise<void> {
     const { converger, clock } = this.#deps;
-    let names = converger
-      .inForce()
-      .services.flatMap(({ name, drain }) => (drain?.settleMs === 0 ? [] : name));
+    let names = this.#pooled();
     for (;;) {
       const states = await Promise.all(
         names.map(async (name) => ({ name, ...(await converger.openRequests(name)) })),

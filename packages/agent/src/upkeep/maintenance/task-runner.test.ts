@@ -33,7 +33,7 @@ const task: HostTask = {
 function agent(dataDir: string, work: TaskHandler['work'], handOver?: readonly string[], peers = ['a']) {
   const manifest = { services: [{ name: 'web', quorum: 'majority', peers }] } as unknown as Manifest;
   const drain = handOver && { handOver, on: 'restart', quietMs: 0, settleMs: 0, timeoutMs: 0 };
-  const web = { health: 'healthy', errors: 0, isBusy: false, open: '' };
+  const web = { health: 'healthy', errors: 0, isBusy: false, open: '', balancers: [] as string[] };
   let now = 0;
   const sleep = (ms: number) => {
     now += ms;
@@ -43,6 +43,7 @@ function agent(dataDir: string, work: TaskHandler['work'], handOver?: readonly s
     clock: { now: () => now, elapsed: () => now, sleep },
     converger: {
       inForce: () => ({ manifest, services: [{ name: 'web', health: {}, drain } as ServiceInForce] }),
+      awaitedBalancers: async () => web.balancers,
       openRequests: async () => ({ awaited: web.open, open: web.open, requests: 0 }),
       report: () => ({ services: [{ service: 'web', health: web.health }] }),
     },
@@ -101,6 +102,13 @@ t.test('a host whose requests continue is only changed if downtime is allowed, a
   t.match(await finish(), { state: 'skipped', message: /^web still got requests/ });
   await finish({ id: '2', silence: 'preferred' });
   t.match(await finish({ id: '2', silence: 'preferred' }), { state: 'done', message: '1' });
+});
+
+t.test('a host that a load balancer may still use is only changed if downtime is allowed', async (t) => {
+  const { web, finish } = agent(t.testdir(), async () => '');
+  web.balancers = ['lb on edge still uses it'];
+  t.match(await finish(), { state: 'skipped', message: /^web: lb on edge still uses it\. Start or repair/ });
+  t.match(await finish({ id: '2', silence: 'preferred' }), { state: 'done' });
 });
 
 t.test('a drained host is changed after its open requests', async (t) => {
@@ -167,6 +175,7 @@ t.test('after a reboot, a page that was served before it and is now missing fail
     const converger = {
       inForce: () => ({ manifest: null, services: [{ name: 'web' } as ServiceInForce] }),
       report: () => ({}),
+      awaitedBalancers: async () => [],
       openRequests: async () => ({ awaited: '', open: '', requests: 0 }),
     };
     return {

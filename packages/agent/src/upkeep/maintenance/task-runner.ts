@@ -24,7 +24,7 @@ export interface TaskRunnerOptions {
   readonly handlers: Readonly<Record<string, TaskHandler>>;
   readonly checks: Pick<
     ServiceChecks,
-    'baseline' | 'silence' | 'finishRequests' | 'handOver' | 'health' | 'compare'
+    'baseline' | 'balancers' | 'silence' | 'finishRequests' | 'handOver' | 'health' | 'compare'
   >;
   readonly logger: Logger;
   /** Removes secrets from a text. */
@@ -141,6 +141,12 @@ export class TaskRunner {
         const message = `${busy.join(', ')} still got requests while drained; send them elsewhere, or allow downtime`;
         return { state: 'skipped', message };
       }
+      const awaited = await checks.balancers(context);
+      if (awaited !== undefined && silence === 'required')
+        return {
+          state: 'skipped',
+          message: `${awaited}. Start or repair that node's agent, or allow downtime`,
+        };
       await checks.finishRequests(context);
       const refusal = await checks.handOver(context, silence === 'preferred');
       if (refusal !== undefined) return { state: 'skipped', message: refusal };

@@ -1,13 +1,12 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import {
   type BalancerUsage,
-  balancerName,
+  type DrainObstacle,
   formatDuration,
   listed,
   type NodeView,
-  type OperationOutput,
   ShoalError,
-  serviceMetric,
+  usageWords,
 } from '@shoal/common';
 import type { Command } from 'commander';
 import type { ControllerClient } from '../../client/client.js';
@@ -17,10 +16,9 @@ import { printable } from '../../terminal/output/text.js';
 
 /** Polling interval of `--wait`, in ms. */
 const pollMs = 1000;
+/** Every drain waits for these, so they are only reported after that many ms. */
+const routine = { kinds: ['node', 'balancer', 'new-requests'], quietMs: 30_000 };
 const everyService = '*';
-
-/** A node's newest metrics; undefined if there are none. */
-export type Figures = OperationOutput<'stat.latest'>['nodes'][number] | undefined;
 
 function has(list: readonly string[], service: string): boolean {
   return list.includes(everyService) || list.includes(service);
@@ -48,111 +46,11 @@ export function drainWords(what: 'drain' | 'undrain', before: NodeView, service:
   return `asked ${name} to accept requests for ${named(service === undefined ? requested : [service])} again`;
 }
 
-/**
- * Why a node isn't drained and idle yet; empty if it is.
- *
- * @param seenAt - time of the newest metrics when the node was drained; these don't show the effect yet
- */
-export function waitsFor(
-  node: NodeView,
-  service: string | undefined,
-  figures: Figures,
-  seenAt: number | undefined,
-): string {
-  if (!node.connected) return 'it is offline';
-  const services = servicesOf(node, service);
-  const taking = services.filter((name) => !has(node.draining, name));
-  if (taking.length > 0) return `it still accepts requests for ${taking.join(', ')}`;
-  for (const name of services) {
-    const rate = figures?.values[serviceMetric(name, 'requests_per_s')];
-    if (rate === undefined) continue;
-    if (seenAt !== undefined && figures !== undefined && figures.at <= seenAt)
-      return "it hasn't reported request rates since";
-    if (rate > 0) return `${name} still gets ${Number(rate.toPrecision(2))} requests per second`;
-  }
-  return '';
-}
-
-/** Why outer load balancers may still use a node that has been drained for that long; empty if they don't. */
-export function waitsForOuterBalancers(
-  node: NodeView,
-  service: string | undefined,
-  drainedMs: number,
-): string {
-  const names = servicesOf(node, service);
-  const waits = node.services.map((status) => (names.includes(status.service) && status.outerDrainMs) || 0);
-  const waitMs = Math.max(0, ...waits);
-  return drainedMs < waitMs ? `outer load balancers need ${formatDuration(waitMs)} to notice the drain` : '';
-}
-
-/** How far a drain or its end has got. */
-export interface DrainCheck {
-  /** What is still missing; empty: nothing. */
-  readonly pending: string;
-  /** What waiting can't confirm. */
-  readonly notVerified: readonly string[];
-}
-
-/** What load balancers confirm. `unlogged`: the services for which they are the only evidence. */
-export function checkBalancers(
-  what: 'drain' | 'undrain',
-  usages: readonly BalancerUsage[],
-  unlogged: readonly string[],
-): DrainCheck {
-  const describe = (...states: BalancerUsage['state'][]): string[] => [
-    ...new Set(usages.filter(({ state }) => states.includes(state)).map(usageWords)),
-  ];
-  const unseen = unlogged
-    .filter((name) => !usages.some(({ service }) => service === name))
-    .map((name) => `neither an access log nor a load balancer reports on ${name}`);
-  return {
-    pending: listed(describe(what === 'drain' ? 'used' : 'unused', 'changing'), 3, '; '),
-    notVerified: what === 'drain' ? [...describe('last-resort', 'unknown'), ...unseen] : describe('unknown'),
-  };
-}
-
-function usageWords(usage: BalancerUsage): string {
-  const { service, state, reason } = usage;
-  const words = {
-    used: `still uses it for ${service}`,
-    unused: `doesn't use it for ${service}`,
-    'last-resort': `keeps using it, because no other node serves ${service}`,
-    changing: 'is applying a change',
-    unknown: reason,
-  };
-  return `${balancerName(usage)} ${words[state]}`;
-}
-
-async function askBalancers(
-  client: ControllerClient,
-  what: 'drain' | 'undrain',
-  { name, services, figures }: { name: string; services: readonly string[]; figures?: Figures },
-): Promise<DrainCheck> {
-  const { balancers } = await client.call('node.balancers', { name });
-  const usages = balancers.filter(({ service }) => services.includes(service));
-  const unlogged = services.filter(
-    (one) => figures?.values[serviceMetric(one, 'requests_per_s')] === undefined,
-  );
-  return checkBalancers(what, usages, unlogged);
-}
-
-/** What is still open after new requests have stopped. */
-async function askOpenRequests(
-  client: ControllerClient,
-  name: string,
-  services: readonly string[],
-): Promise<DrainCheck> {
-  try {
-    const { openRequests = [] } = await client.call('node.balancers', { name, openRequests: true });
-    const busy = openRequests.filter(({ service }) => services.includes(service));
-    const awaited = busy.flatMap(({ service, awaited }) => (awaited ? `${service} has ${awaited}` : []));
-    return {
-      pending: listed(awaited, 3, '; '),
-      notVerified: busy.map(({ service, open }) => `${service} still has ${open}`),
-    };
-  } catch (error) {
-    return { pending: ShoalError.from(error).message, notVerified: [] };
-  }
+/** What speaks against calling an undrained node back in use. */
+export function undrainObstacles(usages: readonly BalancerUsage[]): DrainObstacle[] {
+  return usages
+    .filter(({ state }) => state !== 'used' && state !== 'last-resort')
+    .map((usage) => ({ kind: 'balancer', text: usageWords(usage), isFinal: usage.state === 'unknown' }));
 }
 
 interface Wait {
@@ -161,84 +59,69 @@ interface Wait {
   readonly timeoutMs: number;
 }
 
-/** Checks until nothing is pending, and returns what isn't verified. `failure` gets the time and what is pending. */
+/** Checks until there is no obstacle. `goal`: such as `drained`. */
 async function poll(
-  { interrupted }: CommandContext,
-  timeoutMs: number,
-  check: () => Promise<DrainCheck>,
-  failure: (why: string) => ShoalError,
-): Promise<readonly string[]> {
-  const end = performance.now() + timeoutMs;
+  context: CommandContext,
+  { name, timeoutMs }: Wait,
+  check: () => Promise<readonly DrainObstacle[]>,
+  { goal, hint }: { readonly goal: string; readonly hint: string },
+): Promise<void> {
+  const { interrupted } = context;
+  const begun = performance.now();
+  const reported = new Set<string>();
   for (;;) {
-    const { pending, notVerified } = await check();
-    if (pending === '') return notVerified;
-    if (interrupted.aborted) throw failure(`yet: ${pending}`);
-    if (performance.now() >= end) throw failure(`after ${formatDuration(timeoutMs)}: ${pending}`);
+    const obstacles = await check();
+    if (obstacles.length === 0) return;
+    const reasons = listed([...new Set(obstacles.map(({ text }) => text))], 5, '; ');
+    const failure = (message: string) =>
+      new ShoalError('drain-incomplete', printable(`${message}: ${reasons}`), { hint });
+    const pending = obstacles.filter(({ isFinal }) => !isFinal);
+    const waitedMs = performance.now() - begun;
+    if (pending.length === 0) throw failure(`It is not verified that ${name} is ${goal}`);
+    if (interrupted.aborted) throw failure(`${name} isn't ${goal} yet`);
+    if (waitedMs >= timeoutMs) throw failure(`${name} isn't ${goal} after ${formatDuration(timeoutMs)}`);
+    for (const { kind, text } of context.json ? [] : pending) {
+      if (reported.has(kind) || (routine.kinds.includes(kind) && waitedMs < routine.quietMs)) continue;
+      reported.add(kind);
+      context.note(printable(`Waiting: ${text}`));
+    }
     await delay(pollMs, undefined, { signal: interrupted }).catch(() => undefined);
   }
 }
 
 /**
- * Waits until a drained node gets no more requests, and has none open. Returns what couldn't be verified.
- * @throws ShoalError `unavailable` on timeout or interruption
+ * Waits until requests, primaries and addresses have left a drained node.
+ * @throws ShoalError `unavailable` if that can't be verified, on timeout or interruption
  */
-export function waitUntilQuiet(
+export function waitUntilDrained(
   context: CommandContext,
   client: ControllerClient,
-  { name, service, timeoutMs }: Wait,
-): Promise<readonly string[]> {
-  let seenAt: number | undefined;
-  let drainedAt: number | undefined;
-  let isReported = false;
-  const check = async (): Promise<DrainCheck> => {
-    const node = await client.call('node.get', { name });
-    const [figures] = (await client.call('stat.latest', { node: name })).nodes;
-    const unconfirmed = waitsFor(node, service, undefined, undefined);
-    if (unconfirmed !== '') return { pending: unconfirmed, notVerified: [] };
-    if (drainedAt === undefined) [drainedAt, seenAt] = [performance.now(), figures?.at];
-    const found = await askBalancers(client, 'drain', { name, services: servicesOf(node, service), figures });
-    const outer = waitsForOuterBalancers(node, service, performance.now() - drainedAt);
-    const pending = found.pending || waitsFor(node, service, figures, seenAt) || outer;
-    if (pending !== '') return { ...found, pending };
-    const open = await askOpenRequests(client, name, servicesOf(node, service));
-    if (open.pending !== '' && !isReported && !context.json)
-      context.note(printable(`Waiting: ${open.pending}`));
-    isReported ||= open.pending !== '';
-    return { ...open, notVerified: [...found.notVerified, ...open.notVerified] };
-  };
+  wait: Wait,
+): Promise<void> {
+  const { name, service } = wait;
+  const input = { name, ...(service === undefined ? {} : { service }) };
+  const check = async () => (await client.call('node.check-drain', input)).obstacles;
   const hint = `The drain request stays in effect. To cancel it: shoal node undrain ${name}`;
-  const failure = (why: string) =>
-    new ShoalError('drain-incomplete', `${name} isn't drained ${why}`, { hint });
-  return poll(context, timeoutMs, check, failure);
+  return poll(context, wait, check, { goal: 'drained', hint });
 }
 
-/** Like `waitUntilQuiet`, until load balancers use the node again. */
-function waitUntilUsed(
-  context: CommandContext,
-  client: ControllerClient,
-  { name, service, timeoutMs }: Wait,
-): Promise<readonly string[]> {
-  const check = async (): Promise<DrainCheck> => {
+/** Like `waitUntilDrained`, until load balancers use the node again. */
+function waitUntilUsed(context: CommandContext, client: ControllerClient, wait: Wait): Promise<void> {
+  const { name, service } = wait;
+  const check = async (): Promise<DrainObstacle[]> => {
     const node = await client.call('node.get', { name });
     const services = servicesOf({ ...node, services: node.services.filter((one) => !one.stopped) }, service);
-    if (!node.connected) return { pending: 'it is offline', notVerified: [] };
     const drained = services.filter((one) => has(node.draining, one));
-    if (drained.length > 0) return { pending: `it still drains ${named(drained)}`, notVerified: [] };
-    return askBalancers(client, 'undrain', { name, services });
+    if (!node.connected) return [{ kind: 'node', text: 'it is offline', isFinal: false }];
+    if (drained.length > 0)
+      return [{ kind: 'node', text: `it still drains ${named(drained)}`, isFinal: false }];
+    const { balancers } = await client.call('node.balancers', { name });
+    return undrainObstacles(balancers.filter((one) => services.includes(one.service)));
   };
-  const hint = `Check its services: shoal node show ${name}`;
-  const failure = (why: string) =>
-    new ShoalError('drain-incomplete', `${name} isn't back in use ${why}`, { hint });
-  return poll(context, timeoutMs, check, failure);
-}
-
-/** The result of a wait that couldn't confirm everything. */
-export function notVerifiedWords(
-  what: 'drain' | 'undrain',
-  name: string,
-  reasons: readonly string[],
-): string {
-  return printable(`The ${what} of ${name} is not verified: ${listed(reasons, 5, '; ')}`);
+  return poll(context, wait, check, {
+    goal: 'back in use',
+    hint: `Check its services: shoal node show ${name}`,
+  });
 }
 
 interface Flags {
@@ -262,18 +145,14 @@ async function request(
       context.note(`${name} is offline. It will receive the change when it reconnects.`);
     if (!wait) return;
     if (!context.json) context.print(words);
-    const waitUntilDone = what === 'drain' ? waitUntilQuiet : waitUntilUsed;
-    const notVerified = await waitUntilDone(context, client, { name, service, timeoutMs: timeout });
+    const waitUntilDone = what === 'drain' ? waitUntilDrained : waitUntilUsed;
+    await waitUntilDone(context, client, { name, service, timeoutMs: timeout });
     const end = await client.call('node.get', { name });
     const done =
       what === 'drain'
         ? `is drained and gets no requests: ${named(servicesOf(end, service))}`
         : 'is back in use';
-    const text =
-      notVerified.length === 0
-        ? `${end.name} ${done}`
-        : context.paint.warn(notVerifiedWords(what, end.name, notVerified));
-    context.show({ ...end, notVerified }, () => `${text}\n`);
+    context.show({ ...end, notVerified: [] }, () => `${end.name} ${done}\n`);
   });
 }
 
@@ -286,7 +165,10 @@ export function addDrainCommands(node: Command): void {
       'Stop load balancers from sending new requests to a node, or to one of its services. The services keep running. The drain lasts until "shoal node undrain".',
     )
     .option('--service <service>', 'Only for this service (default: all)')
-    .option('--wait', 'Wait until the node has answered its last request; exits with 6 on timeout')
+    .option(
+      '--wait',
+      'Wait until requests, primaries and addresses have left the node; exits with 6 unless that is verified',
+    )
     .option('--timeout <duration>', 'With --wait: give up after this time (default: 2m)', waitingTime)
     .action(
       action((context: CommandContext, name: string, flags: Flags) => request(context, 'drain', name, flags)),
@@ -296,7 +178,7 @@ export function addDrainCommands(node: Command): void {
     .argument('<name>', 'The name of the node')
     .description('Let load balancers send requests to a node again')
     .option('--service <service>', 'Only for this service (default: all)')
-    .option('--wait', 'Wait until load balancers use the node; exits with 6 on timeout')
+    .option('--wait', 'Wait until load balancers use the node; exits with 6 unless that is verified')
     .option('--timeout <duration>', 'With --wait: give up after this time (default: 2m)', waitingTime)
     .action(
       action((context: CommandContext, name: string, flags: Flags) =>

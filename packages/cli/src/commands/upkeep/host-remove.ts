@@ -9,7 +9,7 @@ import { type HostOptions, targetsOf, withHostOptions } from '../../tasks/hosts/
 import { action, type CommandContext } from '../../terminal/context.js';
 import { confirm } from '../../terminal/output/confirm.js';
 import { type Palette, printable, warningText } from '../../terminal/output/text.js';
-import { notVerifiedWords, waitUntilQuiet } from '../fleet/drain.js';
+import { waitUntilDrained } from '../fleet/drain.js';
 
 interface Flags extends HostOptions {
   readonly stopServices?: boolean;
@@ -43,7 +43,12 @@ async function remove(context: CommandContext, names: string[], flags: Flags): P
       removeHosts({
         targets,
         connect,
-        cluster: await clusterOf(context, client, flags),
+        cluster: await clusterOf(
+          context,
+          client,
+          flags,
+          targets.map(({ name }) => name),
+        ),
         stopServices: flags.stopServices === true,
         signal: context.interrupted,
         onProgress: (host, text) => context.progress(() => `${host}: ${printable(text)}\n`),
@@ -88,6 +93,7 @@ async function clusterOf(
   context: CommandContext,
   client: ControllerClient,
   flags: Flags,
+  leaving: readonly string[],
 ): Promise<RemovalCluster> {
   const { nodes } = await client.call('node.list', {});
   return {
@@ -95,20 +101,16 @@ async function clusterOf(
     nodes,
     async drain(name) {
       await client.call('node.drain', { name });
-      const warning = await waitUntilQuiet(context, client, {
-        name,
-        service: undefined,
-        timeoutMs: longestWaitMs,
-      }).then(
-        (reasons) => (reasons.length === 0 ? '' : notVerifiedWords('drain', name, reasons)),
-        (thrown) => {
-          const error = ShoalError.from(thrown);
-          if (error.reason !== 'drain-incomplete') throw error;
-          // Clients that connect directly, as to a load balancer, never stop.
-          return error.message;
-        },
-      );
-      if (warning !== '') context.progress((paint) => `${warningText(warning, paint)}\n`);
+      try {
+        await waitUntilDrained(context, client, { name, service: undefined, timeoutMs: longestWaitMs });
+      } catch (thrown) {
+        const error = ShoalError.from(thrown);
+        if (error.reason !== 'drain-incomplete') throw error;
+        const { obstacles } = await client.call('node.check-drain', { name });
+        if (obstacles.some(({ node }) => node !== undefined && !leaving.includes(node))) throw error;
+        // Clients that connect directly, as to a load balancer, never stop.
+        context.progress((paint) => `${warningText(error.message, paint)}\n`);
+      }
     },
     async undrain(name) {
       // An operator's own drain must stay.

@@ -3,6 +3,7 @@ import type { ReportView } from '../../model/blueprint/report-views.js';
 import type { TopologyView } from '../views/topology-views.js';
 import type {
   BalancerUsage,
+  DrainObstacle,
   OpenRequestsView,
   ServiceSummary,
   ServiceView,
@@ -65,5 +66,14 @@ export interface PoolOperations {
       openRequests?: boolean;
     };
     output: { balancers: readonly BalancerUsage[]; openRequests?: readonly OpenRequestsView[] };
+  };
+  /** The node is drained when there is no obstacle. Some only end a while after the first call, so repeat it. */
+  'node.check-drain': {
+    input: {
+      name: Name;
+      /** Default: all services that the node is asked to drain. */
+      service?: Name;
+    };
+    output: { obstacles: readonly DrainObstacle[] };
   };
 }

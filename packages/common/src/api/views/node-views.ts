@@ -68,6 +68,8 @@ export interface ServiceStatusView {
   readonly warning?: string;
   /** An operator has stopped it. Absent: no. */
   readonly stopped?: boolean;
+  /** It is drained, because it can't reach a primary that other instances can. `warning` says which. Absent: no. */
+  readonly cutOff?: boolean;
   /** It is the service's primary. Absent: it isn't, or the service has none. */
   readonly primary?: boolean;
   /** It still runs code from before an update of its host. Absent: it doesn't. */

@@ -186,6 +186,18 @@ export interface BalancerUsage {
   readonly reason: string;
 }
 
+/** Something that speaks against calling a node drained. */
+export interface DrainObstacle {
+  /** `address`: a floating address. `balancer` includes callers' proxies. */
+  readonly kind: 'node' | 'balancer' | 'primary' | 'address' | 'dns' | 'new-requests' | 'open-requests';
+  /** For people: `it is still the primary of db`. */
+  readonly text: string;
+  /** Waiting won't change it. */
+  readonly isFinal: boolean;
+  /** The node of a load balancer that should have stopped using it. */
+  readonly node?: string;
+}
+
 /** What a drained service is still working on. */
 export interface OpenRequestsView {
   readonly service: string;

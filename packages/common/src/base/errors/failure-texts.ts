@@ -37,6 +37,8 @@ export const failureTexts = {
 
   // Guards and tasks
   'restart-refused': 'the restart was refused, because {detail}. Bring another node back first',
+  'drain-missed':
+    'it was left running, because {detail}. Start or repair the agent of that node, or shut its host down',
   'task-refused': '{detail}',
   'hand-over-refused': 'the {change} was refused: {detail}',
   'task-record-deleted': 'the record of the task {task} was deleted',

@@ -5,7 +5,7 @@ import type { Problem } from '../../base/errors/shoal-error.js';
 import { isCompiledFrom, withCompiled } from '../adapters/adapters.js';
 import { balancerParamsOf } from '../balancers/balancers.js';
 import type { BlueprintSet, LoadedBlueprint } from '../blueprint/blueprint-set.js';
-import { kindOfService } from '../blueprint/kind.js';
+import { kindOf, kindOfService } from '../blueprint/kind.js';
 import { parameterPlaces, type SchemaPlace } from '../blueprint/schema-places.js';
 import { mainPort, withBackendPort } from '../manifest/backend-ports.js';
 import type {
@@ -112,10 +112,16 @@ export function compileManifest(sources: ManifestSources, known: ServiceEntries 
     // Without a path, the check only connects, and the manifest needn't change with the names.
     const forwarded =
       blueprint.health?.host === undefined || params['healthPath'] === '' ? [] : forwardedTo(name);
+    const tunnels = (service.needs ?? []).filter((needed) =>
+      ['key-value-store', 'key-value-client'].includes(
+        kindOf(blueprints.get(spec.services[needed]?.blueprint ?? '')),
+      ),
+    );
     const compiled = {
       ...compileService(name, service, blueprint, { params, secrets: placed, proxies }),
       ...placeTexts(parameterPlaces(blueprint, params), databases, sources, isBridged(blueprint, params)),
       ...(images === undefined ? {} : { images }),
+      ...(tunnels.length > 0 && { tunnels }),
       ...(firewall && { firewall }),
       ...(service.publicPorts && { publicPorts: service.publicPorts }),
       ...compileLogPolicy(name, service, secrets, problems),

@@ -164,6 +164,8 @@ export interface ManifestService {
   readonly addresses?: readonly ManifestAddress[];
   /** Absent if there are none. */
   readonly calls?: readonly ManifestCall[];
+  /** Those of its `needs` that lead to a primary through a local port, if they run on its node. Absent: none. */
+  readonly tunnels?: readonly string[];
   /** The images of its container on any node. Absent without a container, and on a standalone host. */
   readonly images?: PinnedImages;
   /** See `Blueprint.publishes`. */

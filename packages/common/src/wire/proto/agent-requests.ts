@@ -6,6 +6,7 @@ const table = {
   address: { response: 'addressResult', timeoutMs: 10_000, early: true },
   pool: { response: 'poolResult', timeoutMs: 2500, anyRelease: true },
   openRequests: { response: 'openRequestsResult', timeoutMs: 10_000, anyRelease: true },
+  reach: { response: 'reachResult', timeoutMs: 5000 },
   answers: { response: 'answersResult', timeoutMs: 2500, anyRelease: true },
   findPrograms: { response: 'programsResult', timeoutMs: 90_000, bareId: true },
   serviceReport: { response: 'serviceReportResult', capability: 'makesReports' },

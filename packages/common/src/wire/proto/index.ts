@@ -139,6 +139,7 @@ export type { ServiceFilesRequest__Output } from './generated/shoal/v1/ServiceFi
 export type { ServiceFilesResult } from './generated/shoal/v1/ServiceFilesResult.js';
 export type { SignedCertificate, SignedCertificate__Output } from './generated/shoal/v1/SignedCertificate.js';
 export type { SigningRequest, SigningRequest__Output } from './generated/shoal/v1/SigningRequest.js';
+export type { SilentBalancer__Output } from './generated/shoal/v1/SilentBalancer.js';
 export type { StreamPart__Output } from './generated/shoal/v1/StreamPart.js';
 export type {
   SuppliedCertificate,

@@ -1,4 +1,4 @@
-import type { NodeView } from '@shoal/common';
+import type { DrainObstacle, NodeView } from '@shoal/common';
 
 /** Describes a drained node. */
 export interface DrainState {
@@ -20,14 +20,20 @@ export function drainingUnlessStopped({
   return draining.filter((name) => !services.some(({ service, stopped }) => stopped && service === name));
 }
 
-/** Why a node is drained. undefined: it isn't. */
+/** Why a node is drained, and how far that has got. `obstacles`: default: unknown. undefined: it isn't. */
 export function drainState(
   node: Pick<NodeView, 'draining' | 'drainAsked' | 'connected' | 'services'>,
+  obstacles?: readonly DrainObstacle[],
 ): DrainState | undefined {
   const { draining, drainAsked, connected } = node;
   if (drainAsked.length === 0) {
     const changing = drainingUnlessStopped(node);
     if (changing.length === 0) return undefined;
+    const cutOff = node.services.filter((one) => one.cutOff);
+    if (cutOff.length > 0) {
+      const detail = cutOff.map(({ service, warning }) => `${service}: ${warning}.`).join(' ');
+      return { isRequested: false, title: 'This node can’t reach a primary.', detail };
+    }
     const title = `Draining ${changing.join(', ')} for a change.`;
     return {
       isRequested: false,
@@ -37,10 +43,8 @@ export function drainState(
   }
   const isAll = drainAsked.includes('*');
   const requested = isAll ? node.services.map(({ service }) => service) : drainAsked;
-  const what = isAll
-    ? 'The node is drained'
-    : `${drainAsked.join(', ')} ${drainAsked.length === 1 ? 'is' : 'are'} drained`;
-  const title = `${what}: load balancers are asked to send no new requests there.`;
+  const what = isAll ? 'the node' : drainAsked.join(', ');
+  const title = `Draining ${what}: load balancers are asked to send no new requests there.`;
   const unconfirmed = requested.filter((service) => !draining.includes(service));
   if (!connected)
     return {
@@ -55,7 +59,13 @@ export function drainState(
       detail: `The node hasn’t confirmed this yet for ${unconfirmed.join(', ')}.`,
     };
   }
-  return { isRequested: true, title, detail: '' };
+  if (obstacles === undefined) return { isRequested: true, title, detail: '' };
+  if (obstacles.length > 0) {
+    const state = obstacles.every(({ isFinal }) => isFinal) ? 'Not verified' : 'Not drained yet';
+    return { isRequested: true, title, detail: `${state}: ${obstacles.map(({ text }) => text).join('; ')}.` };
+  }
+  const subject = isAll ? 'The node is' : `${what} ${drainAsked.length === 1 ? 'is' : 'are'}`;
+  return { isRequested: true, title: `${subject} drained. No requests arrive.`, detail: '' };
 }
 
 /** True if another node runs the service and is neither unhealthy nor drained. */

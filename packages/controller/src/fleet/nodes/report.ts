@@ -201,6 +201,7 @@ function servicesOf(report: NodeReport__Output): ServiceStatusView[] {
       outerDrainMs,
       warning,
       stopped,
+      cutOff,
       primarySinceMs,
       restartReason,
       reloadSuffices = false,
@@ -213,6 +214,7 @@ function servicesOf(report: NodeReport__Output): ServiceStatusView[] {
       restarts,
       ...(exit === undefined || exit === '' ? {} : { exit: exit.slice(0, longestExit) }),
       ...(stopped && { stopped }),
+      ...(cutOff && { cutOff }),
       ...(restartReason && {
         pendingRestart: { reason: restartReason.slice(0, longestExit), reloadSuffices },
       }),

@@ -98,6 +98,7 @@ t.test('a drain waits for the load balancers that still use the node, and can re
   t.same(await cluster(balancers).drain(), {
     pending: ['lb on slow still uses it'],
     notVerified: ['lb on away is offline'],
+    silent: [{ name: 'lb on away', node: 'away', address: '10.0.0.1:9896' }],
     confirmed: false,
     balancers: Array(2).fill({ host: '10.0.0.1', idleConnections: 2 }),
     ports: [80],
@@ -106,7 +107,15 @@ t.test('a drain waits for the load balancers that still use the node, and can re
   t.same((await cluster(balancers).drain('slow')).pending, [], 'not for its own');
   t.same(
     await cluster(balancers, ['web']).drain(),
-    { pending: [], notVerified: [], confirmed: false, balancers: [], ports: [80], readTimeoutMs: 90_000 },
+    {
+      pending: [],
+      notVerified: [],
+      silent: [],
+      confirmed: false,
+      balancers: [],
+      ports: [80],
+      readTimeoutMs: 90_000,
+    },
     'it is the last resort',
   );
 });

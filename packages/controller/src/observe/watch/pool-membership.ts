@@ -9,6 +9,7 @@ import {
   listed,
   type OpenRequestsView,
   parseAddress,
+  type ReceivedResponse,
 } from '@shoal/common';
 import type { Nodes } from '../../fleet/nodes/nodes.js';
 import { isSettled, progressOf } from '../../fleet/nodes/report.js';
@@ -32,6 +33,8 @@ export interface PoolMembership extends Pick<BalancerUsage, 'balancer' | 'node' 
 const mostAsked = 200;
 /** How long a rollout waits for load balancers to use a new backend, ms. */
 const joinTimeoutMs = 15_000;
+/** Why a node's agent can't confirm its pools. */
+const silences = { offline: 'is offline', noAnswer: "didn't answer" };
 /** A local proxy has no read timeout, so a drain assumes the load balancers' default. */
 const callTimeouts = { readMs: 30_000, holdMs: callHoldSeconds * 1000 };
 
@@ -63,11 +66,11 @@ export async function askPools(
       const balancer = names.find((name) => !isIdle(name)) ?? names[0] ?? '';
       const unknown = (reason: string) => [{ balancer, node, reason, members: [], isChanging: false }];
       const session = nodes.connection(node);
-      if (session === null) return unknown('is offline');
+      if (session === null) return unknown(silences.offline);
       if (index >= mostAsked) return unknown(`wasn't asked, because there are over ${mostAsked}`);
       const pool = await session.ask.pool(service, hosts, names, servers).catch(() => undefined);
       const measured = nodes.measured(node);
-      if (pool === undefined || measured === null) return unknown("didn't answer");
+      if (pool === undefined || measured === null) return unknown(silences.noAnswer);
       const progress = progressOf(measured, [balancer]);
       // A new pool only exists after its gate.
       if (!pool.exists && progress.state !== 'gating') return [];
@@ -166,7 +169,19 @@ export async function checkDrain(
     notVerified: pools
       .filter(({ reason }) => reason !== '')
       .map((pool) => `${balancerName(pool)} ${pool.reason}`),
+    silent: pools.flatMap((pool) => {
+      const address = silentAgent(nodes, pool);
+      return address && pool.node !== backend ? { name: balancerName(pool), node: pool.node, address } : [];
+    }),
   };
+}
+
+/** The gossip address of a load balancer's agent, if that was to be asked and gave no answer. */
+export function silentAgent(
+  nodes: PoolNodes,
+  { node, reason }: Pick<BalancerUsage, 'node' | 'reason'>,
+): string | undefined {
+  return (Object.values(silences).includes(reason) && nodes.reportedAddress(node)) || undefined;
 }
 
 /** Which load balancers use the services of a node. */
@@ -188,16 +203,23 @@ export async function balancerUsage(
 
 /** What a node's drained services are still working on. */
 export async function openRequests(nodes: PoolNodes, node: string): Promise<OpenRequestsView[]> {
-  const session = nodes.connection(node);
-  if (session === null) return [];
   const views = (nodes.measured(node)?.draining ?? []).map(async (service) => {
-    const asked = session.ask.request('openRequests', { service });
-    // An agent that is several releases behind may not know the question, and must still be drained.
-    const { awaited = '', open = '' } =
-      (await (session.needsUpgrade ? asked.catch(() => undefined) : asked)) ?? {};
+    const { awaited = '', open = '' } = await askOpenRequests(nodes, node, service);
     return open === '' ? [] : [{ service, awaited, open }];
   });
   return (await Promise.all(views)).flat();
+}
+
+/** The same for one service. Empty if the node is offline. */
+export async function askOpenRequests(
+  nodes: PoolNodes,
+  node: string,
+  service: string,
+): Promise<Partial<ReceivedResponse<'openRequests'>>> {
+  const session = nodes.connection(node);
+  const asked = session?.ask.request('openRequests', { service });
+  // An agent that is several releases behind may not know the question, and must still be drained.
+  return (await (session?.needsUpgrade ? asked?.catch(() => undefined) : asked)) ?? {};
 }
 
 /** Decides how long the new backends of one rollout wait for their load balancers. */

@@ -192,6 +192,7 @@ export class FakeAgent {
     if (message.answers) this.send({ answersResult: { id: message.answers.id } });
     if (message.pool) this.send({ poolResult: { id: message.pool.id } });
     if (message.openRequests) this.send({ openRequestsResult: { id: message.openRequests.id } });
+    if (message.reach) this.send({ reachResult: { id: message.reach.id } });
     if (message.probe) this.send({ probeResult: { id: message.probe.id, tcp: 'unknown', udp: 'unknown' } });
     if (message.serviceReport)
       this.send({ serviceReportResult: { id: message.serviceReport.id, rowsJson: '[]' } });

@@ -437,7 +437,7 @@ export function createFakeParts(store: Store = new MemoryStore()): FakeParts {
       add: async () => ({ bans: [], enforcedBy: [] }),
       remove: async ({ networks }) => ({ removed: networks, remaining: [] }),
     },
-    pools: { usage: async () => [], openRequests: async () => [] },
+    pools: { usage: async () => [], openRequests: async () => [], checkDrain: async () => [] },
     routes: {
       list: async () => ({ tables: [], supportsHosts: false, supportsRules: false, servicePorts: {} }),
       test: async () => ({ revision: 1, balancers: [] }),

@@ -32,6 +32,7 @@ const inputs: Readonly<Record<string, Record<string, unknown>>> = {
   'git.approve': { commit: '1234567' },
   'node.get': { name: 'web1' },
   'node.balancers': { name: 'web1' },
+  'node.check-drain': { name: 'web1' },
   'node.drain': { name: 'web1', service: 'web' },
   'node.approve-move': { name: 'web1', site: 'paris' },
   'node.readmit': { names: ['web1'] },

@@ -182,7 +182,7 @@ export class SimulatedHost {
       tasks: this.#tasks(),
       checkDrain: async ({ service }) => ({
         pending: this.hanging.has(`drain ${service}`) ? ['a load balancer still uses it'] : [],
-        ...{ notVerified: [], confirmed: false, balancers: [], ports: [], readTimeoutMs: 0 },
+        ...{ notVerified: [], silent: [], confirmed: false, balancers: [], ports: [], readTimeoutMs: 0 },
       }),
       listener: {
         reportChanged: () => this.#gossip(),

@@ -80,6 +80,8 @@ import type { PopularPath as _shoal_v1_PopularPath, PopularPath__Output as _shoa
 import type { ProbeRequest as _shoal_v1_ProbeRequest, ProbeRequest__Output as _shoal_v1_ProbeRequest__Output } from './shoal/v1/ProbeRequest.js';
 import type { ProbeResult as _shoal_v1_ProbeResult, ProbeResult__Output as _shoal_v1_ProbeResult__Output } from './shoal/v1/ProbeResult.js';
 import type { ProgramsResult as _shoal_v1_ProgramsResult, ProgramsResult__Output as _shoal_v1_ProgramsResult__Output } from './shoal/v1/ProgramsResult.js';
+import type { ReachRequest as _shoal_v1_ReachRequest, ReachRequest__Output as _shoal_v1_ReachRequest__Output } from './shoal/v1/ReachRequest.js';
+import type { ReachResult as _shoal_v1_ReachResult, ReachResult__Output as _shoal_v1_ReachResult__Output } from './shoal/v1/ReachResult.js';
 import type { RefusedChange as _shoal_v1_RefusedChange, RefusedChange__Output as _shoal_v1_RefusedChange__Output } from './shoal/v1/RefusedChange.js';
 import type { Rehearsal as _shoal_v1_Rehearsal, Rehearsal__Output as _shoal_v1_Rehearsal__Output } from './shoal/v1/Rehearsal.js';
 import type { RehearsedPath as _shoal_v1_RehearsedPath, RehearsedPath__Output as _shoal_v1_RehearsedPath__Output } from './shoal/v1/RehearsedPath.js';
@@ -103,6 +105,7 @@ import type { ServiceStatus as _shoal_v1_ServiceStatus, ServiceStatus__Output as
 import type { SignedCertificate as _shoal_v1_SignedCertificate, SignedCertificate__Output as _shoal_v1_SignedCertificate__Output } from './shoal/v1/SignedCertificate.js';
 import type { SignedDocument as _shoal_v1_SignedDocument, SignedDocument__Output as _shoal_v1_SignedDocument__Output } from './shoal/v1/SignedDocument.js';
 import type { SigningRequest as _shoal_v1_SigningRequest, SigningRequest__Output as _shoal_v1_SigningRequest__Output } from './shoal/v1/SigningRequest.js';
+import type { SilentBalancer as _shoal_v1_SilentBalancer, SilentBalancer__Output as _shoal_v1_SilentBalancer__Output } from './shoal/v1/SilentBalancer.js';
 import type { StatBatch as _shoal_v1_StatBatch, StatBatch__Output as _shoal_v1_StatBatch__Output } from './shoal/v1/StatBatch.js';
 import type { StatSample as _shoal_v1_StatSample, StatSample__Output as _shoal_v1_StatSample__Output } from './shoal/v1/StatSample.js';
 import type { StateCopyRequest as _shoal_v1_StateCopyRequest, StateCopyRequest__Output as _shoal_v1_StateCopyRequest__Output } from './shoal/v1/StateCopyRequest.js';
@@ -230,6 +233,8 @@ export interface ProtoGrpcType {
       ProbeRequest: MessageTypeDefinition<_shoal_v1_ProbeRequest, _shoal_v1_ProbeRequest__Output>
       ProbeResult: MessageTypeDefinition<_shoal_v1_ProbeResult, _shoal_v1_ProbeResult__Output>
       ProgramsResult: MessageTypeDefinition<_shoal_v1_ProgramsResult, _shoal_v1_ProgramsResult__Output>
+      ReachRequest: MessageTypeDefinition<_shoal_v1_ReachRequest, _shoal_v1_ReachRequest__Output>
+      ReachResult: MessageTypeDefinition<_shoal_v1_ReachResult, _shoal_v1_ReachResult__Output>
       RefusedChange: MessageTypeDefinition<_shoal_v1_RefusedChange, _shoal_v1_RefusedChange__Output>
       Rehearsal: MessageTypeDefinition<_shoal_v1_Rehearsal, _shoal_v1_Rehearsal__Output>
       RehearsedPath: MessageTypeDefinition<_shoal_v1_RehearsedPath, _shoal_v1_RehearsedPath__Output>
@@ -253,6 +258,7 @@ export interface ProtoGrpcType {
       SignedCertificate: MessageTypeDefinition<_shoal_v1_SignedCertificate, _shoal_v1_SignedCertificate__Output>
       SignedDocument: MessageTypeDefinition<_shoal_v1_SignedDocument, _shoal_v1_SignedDocument__Output>
       SigningRequest: MessageTypeDefinition<_shoal_v1_SigningRequest, _shoal_v1_SigningRequest__Output>
+      SilentBalancer: MessageTypeDefinition<_shoal_v1_SilentBalancer, _shoal_v1_SilentBalancer__Output>
       StatBatch: MessageTypeDefinition<_shoal_v1_StatBatch, _shoal_v1_StatBatch__Output>
       StatSample: MessageTypeDefinition<_shoal_v1_StatSample, _shoal_v1_StatSample__Output>
       StateCopyRequest: MessageTypeDefinition<_shoal_v1_StateCopyRequest, _shoal_v1_StateCopyRequest__Output>

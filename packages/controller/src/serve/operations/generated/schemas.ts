@@ -1395,6 +1395,11 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
           'What needs attention according to its health check, although it works. Absent: nothing.',
       },
       stopped: { type: 'boolean', description: 'An operator has stopped it. Absent: no.' },
+      cutOff: {
+        type: 'boolean',
+        description:
+          "It is drained, because it can't reach a primary that other instances can. `warning` says which. Absent: no.",
+      },
       primary: {
         type: 'boolean',
         description: "It is the service's primary. Absent: it isn't, or the service has none.",
@@ -3271,6 +3276,22 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
       },
     },
     required: ['service', 'open', 'awaited'],
+    additionalProperties: false,
+  },
+  DrainObstacle: {
+    description: 'Something that speaks against calling a node drained.',
+    type: 'object',
+    properties: {
+      kind: {
+        type: 'string',
+        enum: ['node', 'balancer', 'primary', 'address', 'dns', 'new-requests', 'open-requests'],
+        description: "`address`: a floating address. `balancer` includes callers' proxies.",
+      },
+      text: { type: 'string', description: 'For people: `it is still the primary of db`.' },
+      isFinal: { type: 'boolean', description: "Waiting won't change it." },
+      node: { type: 'string', description: 'The node of a load balancer that should have stopped using it.' },
+    },
+    required: ['kind', 'text', 'isFinal'],
     additionalProperties: false,
   },
   RouteList: {
@@ -8221,6 +8242,30 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
         openRequests: { type: 'array', items: { $ref: '#/components/schemas/OpenRequests' } },
       },
       required: ['balancers'],
+      additionalProperties: false,
+    },
+  },
+  'node.check-drain': {
+    description:
+      'The node is drained when there is no obstacle. Some only end a while after the first call, so repeat it.',
+    input: {
+      type: 'object',
+      properties: {
+        name: { type: 'string', minLength: 1, maxLength: 200 },
+        service: {
+          type: 'string',
+          minLength: 1,
+          maxLength: 200,
+          description: 'Default: all services that the node is asked to drain.',
+        },
+      },
+      required: ['name'],
+      additionalProperties: false,
+    },
+    output: {
+      type: 'object',
+      properties: { obstacles: { type: 'array', items: { $ref: '#/components/schemas/DrainObstacle' } } },
+      required: ['obstacles'],
       additionalProperties: false,
     },
   },

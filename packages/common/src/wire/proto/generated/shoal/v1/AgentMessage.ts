@@ -19,6 +19,7 @@ import type { LeftoversResult as _shoal_v1_LeftoversResult, LeftoversResult__Out
 import type { PoolResult as _shoal_v1_PoolResult, PoolResult__Output as _shoal_v1_PoolResult__Output } from '../../shoal/v1/PoolResult.js';
 import type { OpenRequestsResult as _shoal_v1_OpenRequestsResult, OpenRequestsResult__Output as _shoal_v1_OpenRequestsResult__Output } from '../../shoal/v1/OpenRequestsResult.js';
 import type { FindDataResult as _shoal_v1_FindDataResult, FindDataResult__Output as _shoal_v1_FindDataResult__Output } from '../../shoal/v1/FindDataResult.js';
+import type { ReachResult as _shoal_v1_ReachResult, ReachResult__Output as _shoal_v1_ReachResult__Output } from '../../shoal/v1/ReachResult.js';
 import type { Long } from '@grpc/proto-loader';
 
 export interface AgentMessage {
@@ -97,6 +98,10 @@ export interface AgentMessage {
    * The answer to `ControllerMessage.find_data`.
    */
   'findDataResult'?: (_shoal_v1_FindDataResult | null);
+  /**
+   * The answer to `ControllerMessage.reach`.
+   */
+  'reachResult'?: (_shoal_v1_ReachResult | null);
   '_probeResult'?: "probeResult";
   '_programsResult'?: "programsResult";
   '_serviceReportResult'?: "serviceReportResult";
@@ -107,6 +112,7 @@ export interface AgentMessage {
   '_answersResult'?: "answersResult";
   '_poolResult'?: "poolResult";
   '_openRequestsResult'?: "openRequestsResult";
+  '_reachResult'?: "reachResult";
   '_addressResult'?: "addressResult";
 }
 
@@ -186,6 +192,10 @@ export interface AgentMessage__Output {
    * The answer to `ControllerMessage.find_data`.
    */
   'findDataResult'?: (_shoal_v1_FindDataResult__Output | null);
+  /**
+   * The answer to `ControllerMessage.reach`.
+   */
+  'reachResult'?: (_shoal_v1_ReachResult__Output | null);
   '_probeResult'?: "probeResult";
   '_programsResult'?: "programsResult";
   '_serviceReportResult'?: "serviceReportResult";
@@ -196,5 +206,6 @@ export interface AgentMessage__Output {
   '_answersResult'?: "answersResult";
   '_poolResult'?: "poolResult";
   '_openRequestsResult'?: "openRequestsResult";
+  '_reachResult'?: "reachResult";
   '_addressResult'?: "addressResult";
 }

@@ -25,6 +25,7 @@ import type { Pace as _shoal_v1_Pace, Pace__Output as _shoal_v1_Pace__Output } f
 import type { PoolRequest as _shoal_v1_PoolRequest, PoolRequest__Output as _shoal_v1_PoolRequest__Output } from '../../shoal/v1/PoolRequest.js';
 import type { OpenRequestsRequest as _shoal_v1_OpenRequestsRequest, OpenRequestsRequest__Output as _shoal_v1_OpenRequestsRequest__Output } from '../../shoal/v1/OpenRequestsRequest.js';
 import type { FindDataRequest as _shoal_v1_FindDataRequest, FindDataRequest__Output as _shoal_v1_FindDataRequest__Output } from '../../shoal/v1/FindDataRequest.js';
+import type { ReachRequest as _shoal_v1_ReachRequest, ReachRequest__Output as _shoal_v1_ReachRequest__Output } from '../../shoal/v1/ReachRequest.js';
 import type { Long } from '@grpc/proto-loader';
 
 export interface ControllerMessage {
@@ -125,6 +126,7 @@ export interface ControllerMessage {
   'pool'?: (_shoal_v1_PoolRequest | null);
   'openRequests'?: (_shoal_v1_OpenRequestsRequest | null);
   'findData'?: (_shoal_v1_FindDataRequest | null);
+  'reach'?: (_shoal_v1_ReachRequest | null);
   '_probe'?: "probe";
   '_findPrograms'?: "findPrograms";
   '_serviceReport'?: "serviceReport";
@@ -135,6 +137,7 @@ export interface ControllerMessage {
   '_answers'?: "answers";
   '_pool'?: "pool";
   '_openRequests'?: "openRequests";
+  '_reach'?: "reach";
   '_claim'?: "claim";
   '_pace'?: "pace";
   '_address'?: "address";
@@ -241,6 +244,7 @@ export interface ControllerMessage__Output {
   'pool'?: (_shoal_v1_PoolRequest__Output | null);
   'openRequests'?: (_shoal_v1_OpenRequestsRequest__Output | null);
   'findData'?: (_shoal_v1_FindDataRequest__Output | null);
+  'reach'?: (_shoal_v1_ReachRequest__Output | null);
   '_probe'?: "probe";
   '_findPrograms'?: "findPrograms";
   '_serviceReport'?: "serviceReport";
@@ -251,6 +255,7 @@ export interface ControllerMessage__Output {
   '_answers'?: "answers";
   '_pool'?: "pool";
   '_openRequests'?: "openRequests";
+  '_reach'?: "reach";
   '_claim'?: "claim";
   '_pace'?: "pace";
   '_address'?: "address";

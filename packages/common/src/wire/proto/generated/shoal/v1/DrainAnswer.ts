@@ -1,6 +1,7 @@
 // Original file: shoal/v1/link.proto
 
 import type { DrainedBalancer as _shoal_v1_DrainedBalancer, DrainedBalancer__Output as _shoal_v1_DrainedBalancer__Output } from '../../shoal/v1/DrainedBalancer.js';
+import type { SilentBalancer as _shoal_v1_SilentBalancer, SilentBalancer__Output as _shoal_v1_SilentBalancer__Output } from '../../shoal/v1/SilentBalancer.js';
 
 export interface DrainAnswer {
   /**
@@ -31,6 +32,10 @@ export interface DrainAnswer {
    * The shortest time that one of them holds requests. Absent: unknown.
    */
   'holdTimeoutMs'?: (number);
+  /**
+   * Those of `not_verified` whose agents are offline or didn't answer.
+   */
+  'silent'?: (_shoal_v1_SilentBalancer)[];
   '_holdTimeoutMs'?: "holdTimeoutMs";
 }
 
@@ -63,5 +68,9 @@ export interface DrainAnswer__Output {
    * The shortest time that one of them holds requests. Absent: unknown.
    */
   'holdTimeoutMs'?: (number);
+  /**
+   * Those of `not_verified` whose agents are offline or didn't answer.
+   */
+  'silent': (_shoal_v1_SilentBalancer__Output)[];
   '_holdTimeoutMs'?: "holdTimeoutMs";
 }

@@ -11,6 +11,10 @@ export interface OpenRequestsResult {
    * What a stop would cut: `2 open requests and 1 stream`. Empty: nothing.
    */
   'open'?: (string);
+  /**
+   * Why the connections can't be seen. Empty: they can, or the service has no HTTP port.
+   */
+  'problem'?: (string);
 }
 
 export interface OpenRequestsResult__Output {
@@ -23,4 +27,8 @@ export interface OpenRequestsResult__Output {
    * What a stop would cut: `2 open requests and 1 stream`. Empty: nothing.
    */
   'open': (string);
+  /**
+   * Why the connections can't be seen. Empty: they can, or the service has no HTTP port.
+   */
+  'problem': (string);
 }

@@ -49,6 +49,10 @@ export interface ServiceStatus {
    */
   'primaryGeneration'?: (number | string | Long);
   /**
+   * It is drained, because it reaches no primary while other instances do. `warning` says which.
+   */
+  'cutOff'?: (boolean);
+  /**
    * Why it must restart to use the host's updates: `libssl.so.3 was updated`; absent: it needn't.
    */
   'restartReason'?: (string);
@@ -62,6 +66,7 @@ export interface ServiceStatus {
   '_primarySinceMs'?: "primarySinceMs";
   '_stopped'?: "stopped";
   '_primaryGeneration'?: "primaryGeneration";
+  '_cutOff'?: "cutOff";
   '_restartReason'?: "restartReason";
   '_reloadSuffices'?: "reloadSuffices";
 }
@@ -113,6 +118,10 @@ export interface ServiceStatus__Output {
    */
   'primaryGeneration'?: (number);
   /**
+   * It is drained, because it reaches no primary while other instances do. `warning` says which.
+   */
+  'cutOff'?: (boolean);
+  /**
    * Why it must restart to use the host's updates: `libssl.so.3 was updated`; absent: it needn't.
    */
   'restartReason'?: (string);
@@ -126,6 +135,7 @@ export interface ServiceStatus__Output {
   '_primarySinceMs'?: "primarySinceMs";
   '_stopped'?: "stopped";
   '_primaryGeneration'?: "primaryGeneration";
+  '_cutOff'?: "cutOff";
   '_restartReason'?: "restartReason";
   '_reloadSuffices'?: "reloadSuffices";
 }
