@@ -180,7 +180,14 @@ parameters:
     expected: a host name such as shop.example
     default: ""
     description: Host header that the health check sends. If empty, it tries the service's host names in the load balancer, and then the node's address
-  #include shared/applications/health-timeout.yaml others="A rehearsed request gets this time too, but at least 5s"
+  healthCommand:
+    type: array
+    items: { type: string, expected: "a text; put numbers in quotes" }
+    expected: a list of the program and its arguments, such as [./check]
+    default: []
+    examples: [[./check]]
+    description: Health check that runs every 5 seconds, with the program's user, variables and directories, and must exit with 0. `port` is still checked too
+  #include shared/applications/health-timeout.yaml others="`healthCommand` gets at least 10s, and a rehearsed request at least 5s"
   startTimeout:
     type: string
     pattern: "^([1-9][0-9]{0,3}s|[1-9][0-9]{0,2}m|[1-9]h)$"
@@ -244,6 +251,7 @@ variables:
   unit: shoal-app-{{ service.name }}.service
   surgeUnit: shoal-surge-{{ service.name }}.service
   prepareUnit: shoal-prepare-{{ service.name }}.service
+  checkUnit: shoal-check-{{ service.name }}.service
   unitFile: /etc/systemd/system/{{ unit }}
   # The same as `applicationUser`.
   account: |-
@@ -409,6 +417,11 @@ steps:
     notify: restart
     when: *isPhp
   - { id: unit, type: file, path: "{{ unitFile }}", template: unit.liquid, notify: restart }
+  - id: check-unit
+    type: file
+    path: /etc/systemd/system/{{ checkUnit }}
+    template: check-unit.liquid
+    when: params.healthCommand.size > 0
   #include fragments/surge-steps.yaml
   - { id: enable, type: unit, unit: "{{ unit }}", enabled: true }
   #include shared/backups/off-site-timer-steps.yaml
@@ -459,6 +472,7 @@ ports:
 health:
   host: "{{ params.healthHost }}"
   url: "{% if params.port > 0 %}{% if params.healthPath == '' %}tcp{% else %}http{% endif %}://{{ host }}:{{ params.port }}{{ params.healthPath }}{% endif %}"
+  unit: "{% if params.healthCommand.size > 0 %}{{ checkUnit }}{% endif %}"
   timeout: "{{ params.healthTimeout }}"
   deadline: "{{ params.startTimeout }}"
 

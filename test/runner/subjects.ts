@@ -625,6 +625,17 @@ export const subjects: readonly Subject[] = [
   ),
   subject(
     [
+      ['test/interop/frameworks/bullmq/'],
+      blueprints('app/'),
+      agent(
+        'converge/context/unit-checks. converge/context/command-health. converge/attempt/observe-command.',
+      ),
+      docs('guides/bullmq.md'),
+    ],
+    [lab('deploy/deploy-bullmq.')],
+  ),
+  subject(
+    [
       ['test/interop/frameworks/next/'],
       blueprints('app/ files/'),
       common('model/compiler/shared-data.'),

@@ -248,6 +248,7 @@ health.url: The service is healthy if a GET of this URL returns 2xx or 3xx, or i
 health.host: The Host header of the check; a template. If this key is set, the check also sends the headers that the service's load balancers send. If it renders to nothing, the names of their virtual hosts are used.
 health.probes: Additional URLs that must answer after a change.
 health.primary: "A URL that only answers 2xx or 3xx on the primary. { address: SERVICE } leads to that node."
+health.unit: A systemd unit of the type oneshot that must also succeed; a template. It runs every 5 seconds, and gets at least 10. With one, url may render to nothing.
 health.interval: { description: Time between two checks., default: 2s }
 health.timeout: { description: Time limit of each check., default: 2s }
 health.healthyFor:

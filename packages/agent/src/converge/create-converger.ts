@@ -20,6 +20,7 @@ import { type Probe, probeHealth } from './context/health.js';
 import type { HostAccess } from './context/host-access.js';
 import { convergePaths } from './context/paths.js';
 import { Progress } from './context/progress.js';
+import { UnitChecks } from './context/unit-checks.js';
 import type { Converger } from './converger.js';
 import { Drains } from './drain/drains.js';
 import { OperatorDrains } from './drain/operator-drains.js';
@@ -193,8 +194,14 @@ function watchedHost(
     withReloadLock(wrapping(given, (command, more) => given(command, { ...more, redactor }))),
   );
   const { run } = podman;
-  const probe: Probe = (health) =>
-    health.command === undefined ? probeUrl(health) : probeCommand(podman, health.command, health.timeoutMs);
+  const units = new UnitChecks(run);
+  const probe: Probe = async (health) => {
+    const { url, command, unit, timeoutMs } = health;
+    if (command !== undefined) return probeCommand(podman, command, timeoutMs);
+    if (unit === undefined) return probeUrl(health);
+    const asked = url === '' ? undefined : await probeUrl(health);
+    return asked?.healthy === false ? asked : { ...asked, ...(await units.probe(unit, timeoutMs)) };
+  };
   const supervisor: Supervisor = createSupervisor({ ...options, redactor }, run, clock, paths.run, {
     processChanged: (service) => watcher.processChanged(service),
     processOutput: (service, line) => listener.processOutput(service, secrets.redactor.text(line)),

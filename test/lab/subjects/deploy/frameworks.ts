@@ -5,7 +5,7 @@ import { cached } from '../../machine/base.js';
 import { run } from '../../machine/command.js';
 
 /** A folder of test/interop/frameworks. */
-export type Framework = 'django' | 'python' | 'node' | 'next' | 'spring';
+export type Framework = 'django' | 'python' | 'node' | 'bullmq' | 'next' | 'spring';
 
 /** The application's own files. Pages, styles and scripts contain the text `release-0`. */
 export const sourcesOf = (framework: Framework): string =>
@@ -31,6 +31,7 @@ const downloads: Readonly<Record<Framework, readonly [pins: string, script: stri
   django: wheels,
   python: wheels,
   node: modules,
+  bullmq: modules,
   next: modules,
   spring: ['pom.xml', 'mvn --batch-mode --quiet -Dmaven.repo.local="$0" package'],
 };

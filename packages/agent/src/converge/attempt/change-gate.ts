@@ -13,6 +13,7 @@ import { releaseRequests } from './hold.js';
 import type { OldAnswers } from './journal.js';
 import type { HealthyChange, ObservedTraffic } from './observe.js';
 import { observe, refuseWorse, trafficBefore } from './observe.js';
+import { observeCommand } from './observe-command.js';
 import { noteOldAnswers, rehearsalOf, rehearse } from './rehearse.js';
 import { TrafficEvidence } from './traffic-evidence.js';
 import { hasPhase, triggers } from './triggers.js';
@@ -186,6 +187,7 @@ export class ChangeGate implements BetweenChecks {
     if (wasDrained) await waitForReturn(this.#service, this.#attempt);
     const change = { ...healthy, isRestarted: isRestarted || isCold, evidence: this.#evidence };
     this.#observed = await observe(this.#service, this.#attempt, change);
+    if (this.#observed === undefined) await observeCommand(this.#service, this.#attempt);
   }
 
   /** What was seen of a change that passed. */

@@ -1,4 +1,5 @@
 import { isFileRoute, type ServiceEvidence__Output } from '@shoal/common';
+import { runsCommand } from '../context/command-health.js';
 import type { RenderedService } from '../model/rendered.js';
 import type { RehearsalResult } from '../rehearsal/compare.js';
 import { originsOf } from '../rehearsal/origins.js';
@@ -27,7 +28,7 @@ export function gateSummaryOf(
     rehearsal.gap ?? (rehearsal.found ? undefined : 'no rehearsal'),
     observed?.isEnough ? undefined : (observed?.text ?? unwatched(service, drains.has(name))),
   ];
-  const own = servesHttp ? { found, gaps } : withoutHttp(health !== null);
+  const own = servesHttp ? { found, gaps } : withoutHttp(health);
   const texts = (all: readonly (string | undefined)[]): string[] => all.filter((text) => text !== undefined);
   const watched = observed === undefined ? '' : observed.isEnough ? 'enough' : 'few';
   const hasFiles = journal.trafficBefore(name)?.routes?.some((route) => isFileRoute(route.name));
@@ -53,8 +54,10 @@ function unwatched(service: RenderedService, isDrained: boolean): string {
   return reportsRequests(service) ? "its traffic wasn't watched" : 'it has no access log';
 }
 
-function withoutHttp(hasHealth: boolean): Record<'found' | 'gaps', string[]> {
-  return hasHealth
-    ? { found: ['health check only: it has no known HTTP port'], gaps: [] }
-    : { found: [], gaps: ['it has no health check'] };
+function withoutHttp(health: RenderedService['health']): Record<'found' | 'gaps', string[]> {
+  if (health === null) return { found: [], gaps: ['it has no health check'] };
+  const found = runsCommand(health)
+    ? 'its health command succeeds'
+    : 'health check only: it has no known HTTP port';
+  return { found: [found], gaps: [] };
 }

@@ -1,6 +1,7 @@
 import { type CodedText, coded, formatDuration, type ListeningPort } from '@shoal/common';
 import { StepError } from '../../host/step-error.js';
 import type { ProcessSpec, ProcessStatus } from '../../supervise/supervisor.js';
+import { healthText } from '../context/command-health.js';
 import type { HealthResult } from '../context/health.js';
 import type { HostAccess } from '../context/host-access.js';
 import { throwIfStopped } from '../context/signals.js';
@@ -90,7 +91,7 @@ export async function passGate(
       await refuseForeignAnswers(service, host);
       const lines = await supervisor.lastOutput(service.process);
       throw new StepError(
-        coded('not-healthy', { deadline: formatDuration(health.deadlineMs), detail: result.detail }),
+        coded('not-healthy', { deadline: formatDuration(health.deadlineMs), detail: healthText(result) }),
         lines,
       );
     }
@@ -98,7 +99,7 @@ export async function passGate(
       isProved = false;
       if (now - reported.at >= reportMs && result.detail !== reported.detail) {
         reported = { at: now, detail: result.detail };
-        progress.event(service.name, 'health', 'output', `not healthy yet: ${result.detail}`);
+        progress.event(service.name, 'health', 'output', `not healthy yet: ${healthText(result)}`);
       }
       await clock.sleep(Math.min(intervalMs, Math.max(leastIntervalMs, (now - begun) / 4)), signals.wakes);
     } else {

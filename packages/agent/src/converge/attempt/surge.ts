@@ -1,7 +1,7 @@
 import { coded, type Logger, type SurgePorts } from '@shoal/common';
 import { StepError } from '../../host/step-error.js';
 import type { HostAccess } from '../context/host-access.js';
-import type { RenderedDrain, RenderedService, RenderedSurge } from '../model/rendered.js';
+import type { RenderedDrain, RenderedHealth, RenderedService, RenderedSurge } from '../model/rendered.js';
 import type { Workers } from '../workers/workers.js';
 import type { AttemptContext } from './attempt-context.js';
 import { isServedElsewhere } from './drain.js';
@@ -56,7 +56,7 @@ async function startCopy(
     name,
     process,
     supervised: true,
-    health: health && { ...health, url: atCopy(health.url, surge) ?? health.url, probes: [] },
+    health: health && healthAtCopy(health, surge),
     ports: [{ name: step, protocol: 'tcp', address: '0.0.0.0', port: surge.port }] as const,
   };
   try {
@@ -101,6 +101,11 @@ export async function stopOrphanedCopies(
       );
   });
   await Promise.all(stops);
+}
+
+/** Without the check's unit, which would look at the old process. */
+function healthAtCopy({ unit: _unit, ...health }: RenderedHealth, surge: SurgePorts): RenderedHealth {
+  return { ...health, url: atCopy(health.url, surge) ?? health.url, probes: [] };
 }
 
 /** The same URL at the copy; undefined if the copy doesn't stand in for its port. */

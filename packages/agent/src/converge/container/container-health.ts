@@ -1,12 +1,12 @@
+import { randomUUID } from 'node:crypto';
+import { readdir, readFile } from 'node:fs/promises';
 import { type ContainerSettings, parseDuration } from '@shoal/common';
 import { type CommandResult, failureOf } from '../../host/command.js';
+import { commandResult, commandTimes } from '../context/command-health.js';
 import type { HealthResult } from '../context/health.js';
 import type { PodmanActivity } from '../images/podman-activity.js';
 import type { RenderedHealth } from '../model/rendered.js';
 import { podman } from './container-unit.js';
-
-/** podman needs far more time and processor than a request. */
-const commandTimes = { intervalMs: 5000, timeoutMs: 10_000, healthyForMs: 2000, deadlineMs: 30_000 };
 
 /** A health command that times out runs this often while podman is busy. */
 const mostTries = 30;
@@ -23,14 +23,14 @@ export function containerHealth(
 ): RenderedHealth | null {
   // The agent's own mount namespace doesn't show the files of containers.
   const command = ['nsenter', '--target=1', '--mount', ...podman, 'exec', container, ...healthCommand];
-  const timeoutMs = Math.max(commandTimes.timeoutMs, parseDuration(timeout));
-  const own = healthCommand.length === 0 ? health : { url: '', command, ...commandTimes, timeoutMs };
+  const times = { ...commandTimes(timeout), healthyForMs: 2000, deadlineMs: 30_000 };
+  const own = healthCommand.length === 0 ? health : { url: '', command, ...times };
   return own === null || startTimeout === undefined
     ? own
     : { ...own, deadlineMs: parseDuration(startTimeout) };
 }
 
-/** Healthy if the command exits with 0. Its output isn't reported, because it may change with every check. */
+/** Healthy if the command exits with 0. One that takes too long is ended in the container too. */
 export async function probeCommand(
   activity: PodmanActivity,
   command: readonly string[],
@@ -38,12 +38,26 @@ export async function probeCommand(
 ): Promise<HealthResult> {
   const run = async (tries: number): Promise<CommandResult> => {
     const wasBusy = activity.watch();
-    const result = await activity.run(command, { timeoutMs });
+    const mark = `SHOAL_HEALTH_CHECK=${randomUUID()}`;
+    const marked = command.toSpliced(command.indexOf('exec') + 1, 0, `--env=${mark}`);
+    const result = await activity.run(marked, { timeoutMs });
+    if (result.timedOut) await killMarked(mark);
     // The command may never have started. A pull must not make healthy containers unhealthy.
     return result.timedOut && wasBusy() && tries < mostTries ? run(tries + 1) : result;
   };
   const result = await run(1);
   const failure = failureOf('the health command', result, timeoutMs);
-  if (failure === undefined) return { healthy: true, detail: 'the health command succeeded' };
-  return { healthy: false, detail: result.code === 127 ? `${failure}: not found in the image` : failure };
+  if (result.code === 127) return commandResult(`${failure}: not found in the image`);
+  return commandResult(failure, result.lines);
+}
+
+/** The processes of `podman exec` outlive it, and podman can't end them. They are known by this variable. */
+async function killMarked(variable: string): Promise<void> {
+  for (const pid of (await readdir('/proc')).filter((name) => /^\d+$/.test(name))) {
+    try {
+      if ((await readFile(`/proc/${pid}/environ`)).includes(variable)) process.kill(Number(pid), 'SIGKILL');
+    } catch {
+      // It has ended, or is a thread of the kernel.
+    }
+  }
 }

@@ -10,6 +10,8 @@ export interface HealthResult {
   readonly healthy: boolean;
   /** For people. Doesn't change while the state is the same, so that only changes are reported. */
   readonly detail: string;
+  /** A line that a failed command has written. It may differ with every check. Absent: none. */
+  readonly output?: string;
   /** What needs attention although the service works. Absent: nothing. */
   readonly warning?: string;
   /** The header Shoal-Generation. Absent: 0. */
@@ -18,7 +20,7 @@ export interface HealthResult {
 
 /** Runs a health check. */
 export type Probe = (
-  health: Pick<RenderedHealth, 'url' | 'command' | 'timeoutMs' | 'host' | 'forwarded'>,
+  health: Pick<RenderedHealth, 'url' | 'command' | 'unit' | 'timeoutMs' | 'host' | 'forwarded'>,
 ) => Promise<HealthResult>;
 
 const longestText = 500;

@@ -274,6 +274,8 @@ export interface RenderedHealth {
   readonly url: string;
   /** Runs on the host instead of a request to `url`. Only containers have it. */
   readonly command?: readonly string[];
+  /** See `HealthCheck`. With it, `url` may be empty. */
+  readonly unit?: string;
   /** The Host header. Absent: one of `forwarded`, or the URL's. */
   readonly host?: string;
   /** See `ManifestService`. */

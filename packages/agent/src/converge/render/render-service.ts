@@ -26,6 +26,7 @@ import { containerHealth } from '../container/container-health.js';
 import { renderSettings } from '../container/container-settings.js';
 import { renderContainer } from '../container/render-container.js';
 import { withoutSecrets } from '../container/without-secrets.js';
+import { commandTimes } from '../context/command-health.js';
 import { isConfidential } from '../model/encryption.js';
 import type {
   Follows,
@@ -252,7 +253,8 @@ async function renderHealth(health: HealthCheck | null, renderer: Renderer): Pro
   if (health === null) return null;
   const { probes, primary } = health;
   const url = await renderer.text(health.url, 'health.url');
-  if (url === '') return null;
+  const unit = await renderer.text(health.unit ?? '', 'health.unit');
+  if (url === '' && unit === '') return null;
   const host = await renderer.text(health.host ?? '', 'health.host');
   if (!/^[\w.:[\]-]*$/.test(host))
     throw new StepError('health.host must be a host name, with or without a port');
@@ -267,6 +269,7 @@ async function renderHealth(health: HealthCheck | null, renderer: Renderer): Pro
     timeoutMs: parseDuration(health.timeout ?? '2s'),
     healthyForMs: parseDuration(health.healthyFor ?? '2s'),
     deadlineMs: parseDuration(health.deadline ?? '30s'),
+    ...(unit && { unit, ...commandTimes(health.timeout) }),
     ...(health.provedByTraffic === true ? { provedByTraffic: true } : {}),
   };
 }

@@ -3,6 +3,7 @@ import { messageOf, type ServiceStatus } from '@shoal/common';
 import type { Clock } from '../../host/clock.js';
 import { untilNextRound } from '../../host/next-round.js';
 import type { ProcessStatus, Supervisor } from '../../supervise/supervisor.js';
+import { healthText } from '../context/command-health.js';
 import type { HealthResult, Probe } from '../context/health.js';
 import type { ConvergeListener } from '../context/listener.js';
 import { outerDrainMs } from '../drain/guards.js';
@@ -164,7 +165,7 @@ export class ServiceWatcher {
       service: service.name,
       process: status.state,
       health: health === undefined ? 'unknown' : health.healthy ? 'healthy' : 'unhealthy',
-      detail: [health?.detail, status.detail].filter(Boolean).join('; '),
+      detail: [health && healthText(health), status.detail].filter(Boolean).join('; '),
       ...(status.warning === undefined ? {} : { warning: status.warning }),
       ...(health?.warning === undefined ? {} : { warning: health.warning }),
       startedAtMs: status.startedAt ?? 0,
@@ -219,8 +220,9 @@ export class ServiceWatcher {
 
   #setHealth(watched: Watched, health: HealthResult): void {
     const before = watched.health;
+    // Of a command that keeps failing, the first output stays.
+    if (isDeepStrictEqual({ ...before, output: '' }, { ...health, output: '' })) return;
     watched.health = health;
-    if (isDeepStrictEqual(before, health)) return;
     this.#listener.reportChanged();
     if (before !== undefined && before.healthy !== health.healthy) void this.#lookAtProcess(watched);
   }

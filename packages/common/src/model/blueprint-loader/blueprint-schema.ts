@@ -88,6 +88,7 @@ const health: JsonSchema = {
     host: { type: 'string' },
     probes: { type: 'array', items: text, maxItems: 20 },
     primary: text,
+    unit: text,
     interval: durationSchema,
     timeout: durationOrParameter,
     healthyFor: durationSchema,

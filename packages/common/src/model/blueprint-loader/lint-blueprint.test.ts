@@ -79,7 +79,7 @@ t.test('names that no template knows are found in all branches, with the nearest
 t.test('everything is told at once, templates of a faulty blueprint included', async (t) => {
   const found = await findings('pot: 1, url', 'url', 'x\n{{ a | nofilter }}');
   t.strictSame(found, [
-    'error: web/blueprint.yaml:13:11: unknown key "pot" in health; expected one of url, host, probes, primary, interval, timeout, healthyFor, provedByTraffic, deadline',
+    'error: web/blueprint.yaml:13:11: unknown key "pot" in health; expected one of url, host, probes, primary, unit, interval, timeout, healthyFor, provedByTraffic, deadline',
     'error: web/templates/web.conf:2:1: unknown filter nofilter',
   ]);
 });

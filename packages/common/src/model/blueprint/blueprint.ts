@@ -109,6 +109,8 @@ export interface HealthCheck {
   readonly host?: string;
   /** Template. A URL that only returns 2xx or 3xx on the primary. `{ address: SERVICE }` leads to that node. */
   readonly primary?: string;
+  /** Template. A systemd unit of the type `oneshot` that must also succeed. With one, `url` may render to nothing. */
+  readonly unit?: string;
   /** Default `2s`. */
   readonly interval?: Duration;
   /** Default `2s`. */

@@ -7,7 +7,7 @@ export interface WatchedInstance {
   readonly node: string;
   readonly service: string;
   readonly finding: Finding;
-  /** There were requests before the change to compare with. */
+  /** There were requests before the change to compare with, or it is an application that only its health check judges. */
   readonly hasBaseline: boolean;
   /** It has requests now. */
   readonly isBusy: boolean;

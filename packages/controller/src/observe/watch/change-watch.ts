@@ -9,7 +9,9 @@ import {
   gateRules,
   getOrAdd,
   groupBy,
+  isApplication,
   isRolloutEnded,
+  kindOfService,
   type ManifestService,
   rolloutSettings,
   ShoalError,
@@ -253,9 +255,15 @@ export class ChangeWatch {
         hasBaseline:
           finding.caller !== undefined ||
           (before?.requests ?? 0) >= rules.minRequests ||
-          (after?.requests === 0 && !!own?.found.length),
+          (after?.requests === 0 && !!own?.found.length) ||
+          (own?.traffic === 'none' && this.#isApplication(node, service)),
         isBusy: (after?.requests ?? 0) >= rules.minRequests,
       }));
+  }
+
+  #isApplication(node: string, service: string): boolean {
+    const found = this.#servicesAt(node, this.revision)?.find(({ name }) => name === service);
+    return found !== undefined && isApplication(kindOfService(found));
   }
 
   /** Why the revision before must not be restored without a person; undefined: it may. */
