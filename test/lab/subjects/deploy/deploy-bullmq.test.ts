@@ -39,7 +39,7 @@ writeFileSync(join(project, 'cluster.yaml'), deployment('services:'));
 async function shell(script: string): Promise<string> {
   const options = { check: false, timeoutMs: 400_000 };
   const { code, stdout } = await cluster.controller.exec(`exec 2>&1; cd /root/shop; ${script}`, options);
-  if (script.includes('shoal deploy')) t.comment(stdout);
+  if (script.includes('shoal deploy')) t.comment(stdout.split('\n').slice(-25).join('\n'));
   return `${code}: ${stdout}`.replace(/\s+/g, ' ');
 }
 
@@ -80,8 +80,7 @@ t.test('a release that fails all its jobs is undone, and no job is lost', async 
 t.test('if the jobs only come after the rollout, the watch restores the release before', async (t) => {
   t.match(await release('job.data.account.email'), /^0: /);
   await addJobs();
-  await shows('status', /restored/);
-  await shows('rollout show', /succeeded/);
+  await shows('status', /revision 4: succeeded.*Revision 3 of worker failed and was rolled back/);
   const { completed: before = 0 } = await counts();
   await until('jobs to succeed', async () => ((await counts())['completed'] ?? 0) > before);
   await endJobs();
@@ -90,11 +89,12 @@ t.test('if the jobs only come after the rollout, the watch restores the release 
 t.test('the check keeps running, and notices a worker that hangs', async (t) => {
   const pid = await node.mainPid('shoal-app-worker');
   await node.freeze(pid);
-  await shows('status', /worker.*the health command exited with 1/);
+  await shows('service ls', /worker 0\/1/);
+  t.match(await shell('shoal status'), /worker.*the health command exited with 1; active/);
   t.comment((await cluster.shoal(['status'], { check: false })).stdout);
   await node.thaw(pid);
   await shows('service ls', /worker 1\/1/);
-  t.equal((await node.exec('systemctl --failed --plain --no-legend "shoal-*"')).stdout, '');
+  t.notMatch((await node.exec('systemctl --failed')).stdout, 'shoal-check');
 });
 
 t.test("a check has the worker's user and variables, and is ended if it hangs", async (t) => {

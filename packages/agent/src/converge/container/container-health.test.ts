@@ -16,6 +16,7 @@ async function check(pulling: number, results: readonly CommandResult[]): Promis
         endPull = () => resolve(success);
       });
     }
+    if (program === 'sh') return success;
     tries += 1;
     if (tries === pulling) {
       endPull();

@@ -1,5 +1,4 @@
 import { randomUUID } from 'node:crypto';
-import { readdir, readFile } from 'node:fs/promises';
 import { type ContainerSettings, parseDuration } from '@shoal/common';
 import { type CommandResult, failureOf } from '../../host/command.js';
 import { commandResult, commandTimes } from '../context/command-health.js';
@@ -7,6 +6,9 @@ import type { HealthResult } from '../context/health.js';
 import type { PodmanActivity } from '../images/podman-activity.js';
 import type { RenderedHealth } from '../model/rendered.js';
 import { podman } from './container-unit.js';
+
+/** The processes of `podman exec` outlive it, and podman can't end them. They are known by the variable $0. */
+const killMarked = 'kill -s KILL $(grep -lszxF "$0" /proc/[0-9]*/environ | cut -d / -f 3)';
 
 /** A health command that times out runs this often while podman is busy. */
 const mostTries = 30;
@@ -41,7 +43,7 @@ export async function probeCommand(
     const mark = `SHOAL_HEALTH_CHECK=${randomUUID()}`;
     const marked = command.toSpliced(command.indexOf('exec') + 1, 0, `--env=${mark}`);
     const result = await activity.run(marked, { timeoutMs });
-    if (result.timedOut) await killMarked(mark);
+    if (result.timedOut) await activity.run(['sh', '-c', killMarked, mark], { timeoutMs });
     // The command may never have started. A pull must not make healthy containers unhealthy.
     return result.timedOut && wasBusy() && tries < mostTries ? run(tries + 1) : result;
   };
@@ -49,15 +51,4 @@ export async function probeCommand(
   const failure = failureOf('the health command', result, timeoutMs);
   if (result.code === 127) return commandResult(`${failure}: not found in the image`);
   return commandResult(failure, result.lines);
-}
-
-/** The processes of `podman exec` outlive it, and podman can't end them. They are known by this variable. */
-async function killMarked(variable: string): Promise<void> {
-  for (const pid of (await readdir('/proc')).filter((name) => /^\d+$/.test(name))) {
-    try {
-      if ((await readFile(`/proc/${pid}/environ`)).includes(variable)) process.kill(Number(pid), 'SIGKILL');
-    } catch {
-      // It has ended, or is a thread of the kernel.
-    }
-  }
 }
