@@ -10,14 +10,11 @@ const timeoutMs = 20_000;
  */
 export async function containerOutput(run: RunCommand, service: string): Promise<readonly string[]> {
   const name = containerIdentifier(service);
-  const show = ['systemctl', 'show', '--property=InvocationID,ExecMainStatus,Result', `${name}.service`];
+  const show = ['systemctl', 'show', '--property=InvocationID', `${name}.service`];
   const state = (await run(show, { timeoutMs })).lines;
   const id = state.find((line) => line.startsWith('InvocationID='))?.split('=')[1] ?? '';
   const read = async (...matches: string[]) =>
     (await lastJournalLines(run, [`SYSLOG_IDENTIFIER=${name}`, ...matches])).filter((line) => line !== '');
   const own = await read(`_SYSTEMD_INVOCATION_ID=${id}`);
-  // A container that is killed can't report why it ended.
-  if (state.includes('ExecMainStatus=137') || state.includes('Result=oom-kill'))
-    return [...own, 'error: the container was killed; check its memory limit'];
   return own.length > 0 ? own : await read();
 }

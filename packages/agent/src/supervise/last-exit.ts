@@ -6,9 +6,14 @@ const messageIds = ['98e322203f7a4ed290d09fe03c09fe15', 'd9b373ed55a64feb8242e02
 const since = '--since=-60s';
 const timeoutMs = 5000;
 
+/** The end of a process that systemd knows to have been killed for lack of memory. */
+export const outOfMemory: string = 'out of memory';
+/** The ends of one that got SIGKILL. podman and shells report that as an exit code. */
+export const killedExits: readonly string[] = ['signal SIGKILL', 'exit code 137'];
+
 /** Results of a unit that say more than the exit code (systemd.exec(5)). */
 const results: Readonly<Record<string, string>> = {
-  'oom-kill': 'out of memory',
+  'oom-kill': outOfMemory,
   watchdog: 'watchdog timeout',
   timeout: 'timeout',
 };
@@ -20,7 +25,10 @@ const results: Readonly<Record<string, string>> = {
 export async function lastExit(run: RunCommand, unit: string): Promise<string | undefined> {
   const name = unit.includes('.') ? unit : `${unit}.service`;
   const matches = [`UNIT=${name}`, ...messageIds.map((id) => `MESSAGE_ID=${id}`)];
-  const options = [since, '--lines', '4', '--output', 'cat', '--no-pager', '--quiet'];
+  // With --since, --lines selects the first lines in systemd 252, not the last.
+  const options = [since, '--output', 'cat', '--no-pager', '--quiet'];
+  // The end may have been a moment ago.
+  await run(['journalctl', '--sync'], { timeoutMs });
   const result = await run(['journalctl', ...options, ...matches], { timeoutMs });
   return result.code === 0 ? parseExit(result.lines) : undefined;
 }

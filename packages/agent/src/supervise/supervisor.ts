@@ -37,6 +37,8 @@ export interface ProcessStatus {
   readonly restarts: number;
   /** How it last ended unexpectedly: `exit code 1`, `signal SIGKILL`. Absent: it didn't, or it isn't known. */
   readonly exit?: string;
+  /** That end was a kill for lack of memory. Default: false. */
+  readonly wasOutOfMemory?: boolean;
   /** What needs attention, although it runs. Absent: nothing. */
   readonly warning?: string;
 }

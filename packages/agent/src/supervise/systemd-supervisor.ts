@@ -1,11 +1,18 @@
 import { coded } from '@shoal/common';
 import type { RunCommand } from '../host/command.js';
 import { StepError } from '../host/step-error.js';
+import { readHostOomKills } from '../observe/containers/container-cgroup.js';
 import { containerOutput } from './container-output.js';
 import { controlGroupOf, isOfUnit } from './control-group.js';
-import { lastExit } from './last-exit.js';
+import { killedExits, lastExit, outOfMemory } from './last-exit.js';
+import { memoryLimitOf, OomCounter, outOfMemoryText } from './out-of-memory.js';
 import type { ProcessSpec, ProcessStatus, Supervisor, SupervisorListener } from './supervisor.js';
 import { changeUnit, journalOf, showActivity, showUnit, type UnitActivity } from './systemctl.js';
+
+type Exit = Pick<ProcessStatus, 'exit' | 'wasOutOfMemory'>;
+
+/** How long a kill for memory stays a warning, milliseconds. The restarted process looks healthy until the next one. */
+const memoryWarningMs = 600_000;
 
 /** Runs services as systemd units, which outlive the agent. */
 export class SystemdSupervisor implements Supervisor {
@@ -14,10 +21,16 @@ export class SystemdSupervisor implements Supervisor {
   readonly #listener: SupervisorListener;
   /** systemd's restart count when a unit was first queried; only later restarts are reported. */
   readonly #restartsBefore = new Map<string, number>();
-  /** How a unit's process last ended unexpectedly, and the restart count at that time. */
-  readonly #exits = new Map<string, { readonly restarts: number; readonly exit: string | undefined }>();
+  /** How a unit's process last ended unexpectedly, the restart count after that, and when it was noticed. */
+  readonly #exits = new Map<string, { readonly restarts: number; readonly at: number; readonly end: Exit }>();
+  readonly #oomKills: OomCounter;
 
-  constructor(run: RunCommand, listener: SupervisorListener) {
+  constructor(
+    run: RunCommand,
+    listener: SupervisorListener,
+    oomKills = (): number => readHostOomKills('/proc'),
+  ) {
+    this.#oomKills = new OomCounter(oomKills);
     this.#run = run;
     this.#listener = listener;
   }
@@ -54,7 +67,10 @@ export class SystemdSupervisor implements Supervisor {
     const state = await showActivity(this.#run, unit);
     const before = this.#restartsBefore.get(unit) ?? state.restarts;
     this.#restartsBefore.set(unit, before);
-    const exit = state.restarts > before ? await this.#exitOf(unit, state.restarts) : undefined;
+    const hasOomKills = this.#oomKills.hasRisen(performance.now());
+    // systemd only counts a restart after its delay.
+    const restarts = state.restarts + Number(state.sub === 'auto-restart');
+    const exit = restarts > before ? await this.#exitOf(unit, restarts, hasOomKills) : {};
     return {
       state: stateName(state),
       isStopping: state.active === 'deactivating',
@@ -63,7 +79,7 @@ export class SystemdSupervisor implements Supervisor {
       pid: state.mainPid,
       canReload: state.canReload,
       restarts: Math.max(0, state.restarts - before),
-      ...(exit === undefined ? {} : { exit }),
+      ...exit,
       ...(unit.endsWith('.timer') && (await this.#failedJob(unit))),
     };
   }
@@ -76,12 +92,28 @@ export class SystemdSupervisor implements Supervisor {
   }
 
   /** Asks the journal once for each restart. */
-  async #exitOf(unit: string, restarts: number): Promise<string | undefined> {
-    const known = this.#exits.get(unit);
-    if (known?.restarts === restarts) return known.exit;
+  async #exitOf(
+    unit: string,
+    restarts: number,
+    hasOomKills: boolean,
+  ): Promise<Exit & Pick<ProcessStatus, 'warning'>> {
+    let known = this.#exits.get(unit);
+    if (known?.restarts !== restarts) {
+      known = { restarts, at: performance.now(), end: await this.#readExit(unit, hasOomKills) };
+      this.#exits.set(unit, known);
+    }
+    const { end, at } = known;
+    const isWarning = end.wasOutOfMemory && performance.now() - at < memoryWarningMs;
+    return isWarning ? { ...end, warning: `it was killed: ${end.exit}` } : end;
+  }
+
+  async #readExit(unit: string, hasOomKills: boolean): Promise<Exit> {
     const exit = await lastExit(this.#run, unit);
-    this.#exits.set(unit, { restarts, exit });
-    return exit;
+    if (exit === undefined) return {};
+    const isCertain = exit === outOfMemory;
+    if (!isCertain && !(hasOomKills && killedExits.includes(exit))) return { exit };
+    const limit = await memoryLimitOf(this.#run, unit);
+    return { exit: outOfMemoryText(unit, limit, isCertain), wasOutOfMemory: true };
   }
 
   async owns(spec: ProcessSpec, pid: number): Promise<boolean> {
@@ -108,6 +140,7 @@ export class SystemdSupervisor implements Supervisor {
     // The start limit also refuses starts on request. After a stop, the failure stays visible.
     if (active === 'failed' && verb !== 'stop')
       await this.#run(['systemctl', 'reset-failed', '--', unit], { timeoutMs: 60_000 });
+    if (verb !== 'reload-or-restart') this.#exits.delete(unit);
     await changeUnit(this.#run, verb, unit, { stopTimeoutMs: spec.stopTimeoutMs });
     this.#listener.processChanged(spec.service);
   }

@@ -39,7 +39,11 @@ t.test("an entrypoint that doesn't exist", (t) =>
 );
 
 t.test('a container that exceeds its memory', (t) =>
-  rolledBack(t, { command: ['-mode', 'eat'], memory: '50MiB' }, /was killed; check its memory limit/),
+  rolledBack(
+    t,
+    { command: ['-mode', 'eat'], memory: '50MiB' },
+    /killed: out of memory at its limit of 50 MiB. Raise/,
+  ),
 );
 
 t.test('a port that a unit uses', async (t) => {

@@ -20,6 +20,9 @@ const reportMs = 5000;
 /** How long a container without a health check must stay up, in milliseconds. */
 const containerUpMs = 3000;
 
+/** How long to wait for a unit whose process has ended, in milliseconds. */
+const cleanupMs = 5000;
+
 /** What a gate needs to know of a service. */
 export interface GatedService {
   readonly name: string;
@@ -131,15 +134,22 @@ export async function healthOf(
  */
 export async function requireSameProcess(
   service: GatedService,
-  { supervisor }: Pick<HostAccess, 'supervisor'>,
+  { supervisor, clock }: Pick<HostAccess, 'supervisor' | 'clock'>,
   first: Pick<ProcessStatus, 'pid' | 'restarts'>,
 ): Promise<void> {
   const { supervised = service.steps?.some((step) => step.type === 'service') ?? false } = service;
   if (!supervised) return;
-  const now = await supervisor.status(service.process);
+  let now = await supervisor.status(service.process);
+  // The cause of an end is only known once the unit has been cleaned up.
+  for (const end = clock.elapsed() + cleanupMs; now.isStopping && clock.elapsed() < end; ) {
+    await clock.sleep(100);
+    now = await supervisor.status(service.process);
+  }
   const isOther = now.pid !== null && first.pid !== null && now.pid !== first.pid;
   if (now.state === 'running' && now.restarts <= first.restarts && !isOther) return;
   const lines = await supervisor.lastOutput(service.process);
+  if (now.wasOutOfMemory)
+    throw new StepError(coded('out-of-memory', { service: service.name, detail: now.exit ?? '' }), lines);
   const ended = coded('process-ended', { service: service.name });
   const explained = now.detail === '' ? ended : coded('detail', { detail: now.detail }, ended);
   const what = isOther

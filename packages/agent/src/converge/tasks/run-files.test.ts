@@ -13,6 +13,11 @@ t.test('a run has only ended once its last line is whole', async (t) => {
     t.equal(parseRun(name, whole.slice(0, end)).result, 'running');
 });
 
+t.test('a run that was killed points to its memory limit', async (t) => {
+  for (const end of ['oom-kill', 'signal\nExecMainStatus=9', 'exit-code\nExecMainStatus=137'])
+    t.match(parseRun(name, `${begun}Result=${end}\nended=1500\n`).detail, /out of memory.*"memory"/);
+});
+
 t.test('a run that was cut off is unknown, whatever it had begun to write', async (t) => {
   const directory = t.testdir({ 'shop_migrate.abc.run': `${begun}Result=success\nend` });
   const files = new RunFiles(directory);

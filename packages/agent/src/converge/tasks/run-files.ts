@@ -18,11 +18,13 @@ export interface RunName extends TaskName {
 /** A run as its file describes it. */
 export type RecordedRun = Omit<TaskRun__Output, 'output' | 'timeoutMs'>;
 
+const memoryAdvice = 'The service\'s parameter "memory" also limits its tasks';
+
 /** By systemd's `Result`, and those of the recorder. */
 const outcomes: Readonly<Record<string, readonly [result: string, detail: string]>> = {
   success: ['succeeded', ''],
   timeout: ['failed', 'it took longer than its timeout and was terminated'],
-  'oom-kill': ['failed', 'it ran out of memory'],
+  'oom-kill': ['failed', `it ran out of memory. ${memoryAdvice}`],
   canceled: ['failed', "it was stopped, or its unit couldn't start"],
   overlap: ['missed', 'the previous run was still in progress'],
   clock: ['missed', "the host's clock was set back, and it has already run for this time"],
@@ -39,7 +41,10 @@ export function parseRun(name: RunName, text: string): RecordedRun {
   const other = { 'exit-code': `it exited with ${status}`, signal: `it was terminated by signal ${status}` }[
     why
   ];
-  const [result, detail] = outcomes[why] ?? ['failed', other ?? `systemd reports "${why}"`];
+  // With cgroups v1, and through podman, a kill for memory looks like any other.
+  const isKilled = (why === 'signal' && status === '9') || (why === 'exit-code' && status === '137');
+  const cause = isKilled ? `, as when it runs out of memory. ${memoryAdvice}` : '';
+  const [result, detail] = outcomes[why] ?? ['failed', `${other ?? `systemd reports "${why}"`}${cause}`];
   const hasRun = result === 'succeeded' || result === 'failed';
   const durationMs = startedAtMs === 0 ? 0 : Math.max(0, (parseRunTime(ended) ?? 0) - startedAtMs);
   return { ...run, result, detail, ...(hasRun && { durationMs }) };

@@ -58,7 +58,7 @@ export interface ServiceStatusView {
   readonly startedAt: Timestamp | null;
   readonly restarts: Integer;
   /**
-   * How its process last ended unexpectedly: `exit code 1`, `signal SIGKILL`, `out of memory`. Absent if it
+   * How its process last ended unexpectedly: `exit code 1`, `signal SIGKILL`, `out of memory ...`. Absent if it
    * didn't, or if the reason is unknown.
    */
   readonly exit?: string;

@@ -8,6 +8,7 @@ export const failureTexts = {
   'no-longer-healthy': 'no longer healthy: {detail}',
   'process-ended-at-start': 'the process ended right after its start',
   'process-ended': "the process of {service} didn't stay up",
+  'out-of-memory': 'the process of {service} was killed: {detail}',
   'process-replaced': 'the process of {service} was replaced by another one (pid {before}, now {now})',
   'copy-failed': 'the second copy, which must listen on port {port}, failed: {cause}',
   'proxy-not-ready': '{detail}',
