@@ -152,6 +152,20 @@ test('operators control a service, and run its actions', async (t) => {
     },
   );
 
+  await t.test('a release to a stopped service is no success, and its failed start names it', async (t) => {
+    t.match(await said('service', 'stop', 'app', '--yes'), /^0:/);
+    t.match(
+      await apply('three'),
+      /^5:(?!.*(succeeded in| is at )).*has never started, because app is stopped/s,
+    );
+    t.match(await said('rollout', 'show'), /: not started, .*not verified: it is stopped/s);
+    await writeFile(join(cwd, 'broken'), '');
+    t.match(await said('service', 'start', 'app'), /^7:.*changed app while it was stopped.*shoal undo app/s);
+    await rm(join(cwd, 'broken'));
+    t.match(await said('undo', 'app', '--yes'), /^0:/);
+    t.match(await said('service', 'start', 'app'), /^0:/);
+  });
+
   await t.test('files are shown without secrets, however a template changed them', async (t) => {
     t.match(await said('service', 'files', 'app'), /app\.conf +0600 +4\n/);
     t.equal(

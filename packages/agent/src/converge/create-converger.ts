@@ -209,7 +209,7 @@ function watchedHost(
   const stopped = (service: string): boolean => isStopped(service, state.current);
   const revive = async (service: ServiceInForce, isRunning: boolean): Promise<void> => {
     const isIdle = (): boolean => isFree(service.name);
-    // A reboot starts its unit.
+    // Another unit may start its unit, and so does a reboot if the host itself has enabled it.
     if (stopped(service.name)) {
       const failed = (err: unknown) =>
         options.logger.warn({ err, service: service.name }, 'not stopped again');

@@ -25,6 +25,7 @@ import { serviceFiles } from './commands/service-files.js';
 import type { ServiceLeftovers } from './commands/service-leftovers.js';
 import type { AgentStop } from './context/agent-stop.js';
 import type { ConvergeListener } from './context/listener.js';
+import { syncStartAtBoot } from './context/start-at-boot.js';
 import type { Converger, OfferOptions } from './converger.js';
 import type { OpenState } from './drain/open-requests.js';
 import type { OperatorDrains } from './drain/operator-drains.js';
@@ -108,6 +109,9 @@ export class HostConverger implements Converger {
       const shouldRun = !leaving.has(service.name) && !isStopped(service.name, state.current);
       if (service.supervised && shouldRun) await supervisor.resume(service.process);
     }
+    // An earlier version has left their units enabled.
+    for (const service of state.current.stopped ?? [])
+      await syncStartAtBoot(service, this.#deps.host).catch(() => {});
     await watcher.watch(state.current.services);
     listener.observedChanged(this.observed());
     const ports = mergePorts(state.current.ports, this.#deps.calls.ports());

@@ -75,8 +75,29 @@ export function rolloutName({ revision, services = [] }: Pick<RolloutView, 'revi
   return `revision ${revision}${services.length === 0 ? '' : ` (${listed(services, 3)})`}`;
 }
 
-/** The status of a rollout, or `queued` while it waits for its turn. */
-export function rolloutState({ status, queued }: Pick<RolloutView, 'status' | 'queued'>): string {
+/**
+ * The services of a rollout that has ended without starting anything, because they are stopped on all nodes that it
+ * changed. With `service`, only that one counts.
+ */
+export function unstartedServices(
+  { status, nodes }: Pick<RolloutView, 'status' | 'nodes'>,
+  service?: string,
+): string[] {
+  if (status !== 'succeeded') return [];
+  const all = nodes.flatMap(({ evidence = [] }) => evidence);
+  const own = all.filter((one) => service === undefined || one.service === service);
+  return own.every(({ stopped }) => stopped) ? [...new Set(own.map((one) => one.service))] : [];
+}
+
+/** Whether all that a rollout has changed on a node is stopped. */
+export function isUnstarted(node: RolloutNodeView): boolean {
+  return node.status === 'succeeded' && unstartedServices({ status: 'succeeded', nodes: [node] }).length > 0;
+}
+
+/** The status of a rollout, `queued` while it waits for its turn, or `not started` if it only changed stopped services. */
+export function rolloutState(rollout: Pick<RolloutView, 'status' | 'queued' | 'nodes'>): string {
+  const { status, queued } = rollout;
+  if (unstartedServices(rollout).length > 0) return 'not started';
   return queued !== undefined && status === 'running' ? 'queued' : status;
 }
 

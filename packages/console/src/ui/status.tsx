@@ -6,7 +6,7 @@ import type {
   RolloutStatus,
   RolloutView,
 } from '@shoal/common';
-import { hasUndone, notWorking, partly } from '@shoal/common/words';
+import { hasUndone, isUnstarted, notWorking, partly, unstartedServices } from '@shoal/common/words';
 import type { JSX } from 'preact';
 import { drainingUnlessStopped } from '../data/lib/draining.js';
 import { Icon, type IconName } from './icon.js';
@@ -84,6 +84,8 @@ const rolloutLooks: Readonly<Record<RolloutStatus, Look>> = {
   superseded: look('quiet', 'minus', 'superseded', 'Replaced by a newer revision before it was complete'),
 };
 
+const unstartedLook = look('warn', 'pause', 'not started', 'It is installed, but its services are stopped');
+
 /** Marks the version that specs get if they name none. */
 export const newestBlueprint: Look = look(
   'quiet',
@@ -160,6 +162,7 @@ export function RolloutBadge({
 }): JSX.Element {
   if (rollout?.queued && status === 'running')
     return <Badge shown={look('quiet', 'behind', 'queued', 'Waiting for its turn')} />;
+  if (rollout && unstartedServices(rollout).length > 0) return <Badge shown={unstartedLook} />;
   const shown = rolloutLooks[status] ?? unknown(status);
   if (rollout === undefined || !hasUndone(rollout)) return <Badge shown={shown} />;
   const meaning = `${shown.meaning}; all reachable nodes run their previous revision again`;
@@ -183,6 +186,7 @@ const needsUpgradeLook = look(
 
 export function RolloutNodeBadge({ node }: { node: RolloutView['nodes'][number] }): JSX.Element {
   if (node.needsUpgrade) return <Badge shown={needsUpgradeLook} />;
+  if (isUnstarted(node)) return <Badge shown={unstartedLook} />;
   const shown = rolloutNodeLooks[node.status] ?? unknown(node.status);
   const prefix = node.status === 'undone' ? partly({ nodes: [node] }) : '';
   return <Badge shown={{ ...shown, word: prefix + shown.word }} />;

@@ -116,13 +116,16 @@ t.test('under load', async (t) => {
     await cluster.shoal(['service', 'stop', 'web', 'web1'], { timeoutMs: 300_000 });
     t.equal(await pid(), 0);
     await web1.reboot();
-    await lab.waitFor(async () => (await cluster.node(web1)).connected && (await pid()) === 0, {
-      what: 'it to be stopped again',
+    await lab.waitFor(async () => (await cluster.node(web1)).connected, {
+      what: 'its agent',
       timeoutMs: 120_000,
     });
+    const startedAt = await web1.exec('systemctl show -P ExecMainStartTimestampMonotonic shoal-app-web');
+    t.equal(startedAt.stdout, '0\n', 'a reboot does not start it');
     t.match((await cluster.ask<ServiceView>('service', 'show', 'web')).members, { stopped: 1, serving: 1 });
     await cluster.shoal(['service', 'start', 'web'], { timeoutMs: 300_000 });
     t.match(await answer(), { version: 'four' });
+    t.equal((await web1.exec('systemctl is-enabled shoal-app-web')).stdout, 'enabled\n');
   });
 
   const report = await load.stop();

@@ -145,12 +145,13 @@ export class ChangeGate implements BetweenChecks {
     );
   }
 
-  /** Waits until the service is healthy. `isGuarded`: its clients were elsewhere meanwhile. Throws StepError. */
+  /** Waits until the service is healthy. `isGuarded`: its clients were elsewhere meanwhile. Throws StepError or StepFailed. */
   async health(isGuarded: boolean): Promise<void> {
     const { journal, drains, watcher } = this.#attempt;
     const { name } = this.#service;
     watcher.changing(name);
     const since = await passGate(this.#gated(), this.#attempt, this);
+    await awaitFirstAnswer(this.#service, this.#attempt);
     const isReplaced = (await this.#fateOfProcess()) === 'replaced';
     if (isReplaced && !isGuarded) this.#reportGap(since);
     const wasDrained = journal.draining().includes(name) || (this.wasRefused && drains.has(name));
@@ -173,9 +174,8 @@ export class ChangeGate implements BetweenChecks {
     return isBrief && health ? { ...this.#service, health: { ...health, healthyForMs: 0 } } : this.#service;
   }
 
-  /** Throws StepFailed if the service answers worse than before, or if it is new and serves nothing. */
+  /** Throws StepFailed if the service answers worse than before. */
   async rehearse(): Promise<void> {
-    await awaitFirstAnswer(this.#service, this.#attempt);
     this.#rehearsal ??= await rehearse(this.#service, this.#attempt);
     if (this.wasRefused) this.#attempt.drains.trust(this.#service.name);
   }

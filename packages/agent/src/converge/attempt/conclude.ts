@@ -8,6 +8,7 @@ import {
   Superseded,
   unlessReturning,
 } from '../context/signals.js';
+import { syncStartAtBoot } from '../context/start-at-boot.js';
 import { failedAfter, failedChange, keptOf } from '../model/failures.js';
 import type { Outcome } from '../model/outcome.js';
 import { isWhole } from '../model/part.js';
@@ -36,6 +37,7 @@ import { rediscoverServices } from './rediscover.js';
 import type { Scope } from './scope.js';
 import { triggers } from './triggers.js';
 import { undoAttempt } from './undo.js';
+import { unstartedAfter } from './unstarted.js';
 
 /** What commits or rolls back an attempt. */
 export interface ConcludeDeps {
@@ -111,6 +113,7 @@ async function apply(
     );
   const staysValid = ({ service }: { service: string }): boolean =>
     !workers.has(service) && !(isWhole(begin) && scope.has(service));
+  const released = triggers[trigger].isRelease ? evidence.map(({ service }) => service) : [];
   await host.state.update((state) => {
     const limited = begin.later && limitRollback(begin, state);
     return {
@@ -123,6 +126,7 @@ async function apply(
       ...(triggers[trigger].isRelease && {
         evidence: [...(state.evidence ?? []).filter(staysValid), ...evidence],
       }),
+      unstarted: unstartedAfter(attempt, released, state),
     };
   });
   tried.succeeded(workers.names, host.clock.now(), isRollback);
@@ -142,6 +146,7 @@ async function markStopped(
   }
   await host.state.update(setStopped(service, isToStop));
   drains.stop(host.state.current.stopped ?? []);
+  await syncStartAtBoot(service, host);
 }
 
 /** An earlier version of the agent didn't record what it wrote, so that is rendered again. */
@@ -163,8 +168,12 @@ async function rollBack(failure: Failure, failed: AttemptContext, deps: Conclude
   if (isRelease) await keepMigrated(failure, attempt, deps.rendering);
   await keepOutAgain(attempt);
   const { service = '', wasStopped = false } = journal.begin;
-  if (trigger === 'stop' || (wasStopped && !journal.hasBegun(service)))
+  if (trigger === 'stop' || (wasStopped && !journal.hasBegun(service))) {
     await host.state.remember(setStopped(service, wasStopped));
+    await syncStartAtBoot(service, host).catch((err: unknown) =>
+      deps.logger.warn({ err, service }, 'its start at boot could not be restored'),
+    );
+  }
   const replaced = isUpdate ? undefined : unlessReturning(failed.signals.superseded);
   const rolledBack = await undoAttempt(failure, attempt, replaced).catch((thrown: unknown) =>
     thrown instanceof Interrupted ? undefined : Promise.reject(thrown),

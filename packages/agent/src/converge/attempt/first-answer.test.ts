@@ -82,6 +82,18 @@ t.test('a slow starter has until its start times out', async (t) => {
   t.match(await changed, { runningRevision: 1, evidence: [{ found: ['rehearsal: GET / 200'] }] });
 });
 
+t.test('a release that a stopped service got must serve when it is started', async (t) => {
+  const s = await scene(t, port, []);
+  await change(s, 1, [application(s, answers(200))], gate());
+  await s.host.converger.commands.run('toy', 'stop');
+  const { evidence } = await change(s, 2, [application(s, broken)], gate());
+  t.match(evidence, [{ traffic: 'stopped', found: { length: 0 } }]);
+  await t.rejects(
+    s.host.converger.commands.run('toy', 'start'),
+    /served no request.*Revision 2 .*shoal undo toy/,
+  );
+});
+
 t.test('a service that was broken before only has to be no worse', async (t) => {
   const s = await scene(t, port);
   await change(s, 1, [application(s, answers(500))]);

@@ -1,6 +1,7 @@
 import { isFileRoute, type ServiceEvidence__Output } from '@shoal/common';
 import { runsCommand } from '../context/command-health.js';
 import type { RenderedService } from '../model/rendered.js';
+import { isStopped } from '../model/state.js';
 import type { RehearsalResult } from '../rehearsal/compare.js';
 import { originsOf } from '../rehearsal/origins.js';
 import type { AttemptContext } from './attempt-context.js';
@@ -19,9 +20,22 @@ export interface GateSummary {
 export function gateSummaryOf(
   service: RenderedService,
   { isRestarted, rehearsal, observed, preparedMs }: GateSummary,
-  { journal, drains }: Pick<AttemptContext, 'journal' | 'drains'>,
+  { journal, drains, host }: Pick<AttemptContext, 'journal' | 'drains' | 'host'>,
 ): ServiceEvidence__Output {
   const { name, health } = service;
+  const lastingSteps = journal.lastingSteps(name);
+  if (isStopped(name, host.state.current)) {
+    const gaps = ['it is stopped, so this release has never started'];
+    return {
+      service: name,
+      found: [],
+      gaps,
+      warnings: [],
+      traffic: 'stopped',
+      restarted: false,
+      lastingSteps,
+    };
+  }
   const servesHttp = originsOf(service).length > 0 || reportsRequests(service) || journal.oldAnswers(name);
   const found = [rehearsal.found, observed?.isEnough ? `traffic: ${observed.text}` : undefined];
   const gaps = [
@@ -41,7 +55,7 @@ export function gateSummaryOf(
     warnings: texts([rehearsal.warning, observed?.warning]),
     traffic: servesHttp || health === null ? watched : 'none',
     restarted: isRestarted,
-    lastingSteps: journal.lastingSteps(name),
+    lastingSteps,
     ...(observed?.isEnough &&
       !observed.warning && { requests: observed.requests ?? 0, errors: observed.errors ?? 0 }),
     ...(needsReview && { reviewMs: observed?.ms ?? 0 }),

@@ -103,7 +103,7 @@ export class ServiceChange {
 
   /** Resolves with what shows that the change is good, if there was one. Throws StepFailed, Superseded or Interrupted. */
   async run(): Promise<ServiceEvidence__Output | undefined> {
-    const { trigger, journal, workers } = this.#attempt;
+    const { trigger, journal, workers, host } = this.#attempt;
     await workers.lock(this.#service.name);
     await this.#refresh();
     let state: Partial<ChangeState> = {};
@@ -115,7 +115,10 @@ export class ServiceChange {
     } finally {
       this.#gate.close();
     }
-    return journal.hasBegun(this.#service.name) || this.#gate.wasRefused ? this.#gate.seen() : undefined;
+    const { name } = this.#service;
+    // A new command changes no step of a process that isn't running.
+    const isUnstarted = isStopped(name, host.state.current) && !isInForce(this.#service, host.state.current);
+    return journal.hasBegun(name) || this.#gate.wasRefused || isUnstarted ? this.#gate.seen() : undefined;
   }
 
   async #run(...[planned, found, state]: Parameters<RunPhase>): Promise<void> {

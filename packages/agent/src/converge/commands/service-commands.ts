@@ -43,7 +43,12 @@ export class ServiceCommands {
     if (outcome?.kind !== 'failed')
       throw new ShoalError('service-request-failed', `the ${command} was interrupted`);
     const { step, message, output } = outcome.failure;
-    throw new StepError(`${step}: ${message}`, output === '' ? [] : output.split('\n'));
+    const release = this.#options.host.state.current.unstarted?.find((one) => one.service === service);
+    const advice =
+      release && command === 'start'
+        ? `. Revision ${release.revision} changed ${service} while it was stopped. To undo that: shoal undo ${service}`
+        : '';
+    throw new StepError(`${step}: ${message}${advice}`, output === '' ? [] : output.split('\n'));
   }
 
   async #attempt(

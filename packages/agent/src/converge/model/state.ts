@@ -4,6 +4,7 @@ import type {
   LogSource,
   Manifest,
   MetricSource,
+  Rehearsal,
   ServiceEvidence__Output,
   ServiceStatus,
   TemplateMember,
@@ -196,6 +197,8 @@ export interface ConvergeState {
   readonly drained: readonly string[];
   /** Services that operators stopped. Absent: none. */
   readonly stopped?: readonly string[];
+  /** Absent: none. */
+  readonly unstarted?: readonly UnstartedRelease[];
   /** Absent: nothing. It ends for a service when a revision of that service succeeds. */
   readonly kept?: KeptVersions | undefined;
   /** Services that version 0.2 put in `stopped`, because their change failed after a task. Absent: none. */
@@ -227,6 +230,14 @@ export function isInForce(service: RenderedService, state: ConvergeState): boole
 export function hasNewPrimary({ name, primaries }: RenderedService, state: ConvergeState): boolean {
   const before = state.services.find((service) => service.name === name)?.primaries;
   return before !== undefined && primaries !== undefined && before !== primaries;
+}
+
+/** A release that a service got while it was stopped, and that hasn't passed a start since. */
+export interface UnstartedRelease {
+  readonly service: string;
+  readonly revision: number;
+  /** What it would have been asked. Absent: nothing. */
+  readonly rehearsal?: Rehearsal;
 }
 
 /** Whether an operator has stopped the service. */

@@ -56,9 +56,9 @@ async function undoUnit(undo: UnitUndo, context: UndoContext): Promise<string> {
   return changes.length === 0 ? `${unit} is unchanged` : `${unit}: ${changes.join(', ')}`;
 }
 
-/** The step `service` stops a process for an operator, so its own unit must not be started here. */
+/** The step `service` stops a process for an operator, so its own unit must not be started or enabled here. */
 function wantedState(step: RenderedUnit, { asked, service }: StepContext): RenderedUnit {
-  const { state: _, ...stateless } = step;
+  const { state: _state, enabled: _enabled, ...stateless } = step;
   return asked === 'stop' && step.unit === service.process.unit ? stateless : step;
 }
 

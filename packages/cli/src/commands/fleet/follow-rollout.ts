@@ -3,10 +3,12 @@ import {
   type ClusterEvent,
   formatDuration,
   isRolloutEnded,
+  listed,
   type OperationInput,
   type RolloutView,
   type ServiceView,
   ShoalError,
+  unstartedServices,
   watchWords,
 } from '@shoal/common';
 import { Option } from 'commander';
@@ -193,6 +195,19 @@ function failure(
   return undefined;
 }
 
+/** Nothing shows that a release to a stopped service works. It stays installed, because it may be what the service needs. */
+function notStarted(rollout: RolloutView, deploy: Deploy | undefined): ShoalError | undefined {
+  const names = unstartedServices(rollout, deploy?.service);
+  const [first] = names;
+  if (first === undefined) return undefined;
+  const subject = `${listed(names, 5)} ${names.length === 1 ? 'is' : 'are'}`;
+  return new ShoalError(
+    'release-not-started',
+    `Revision ${rollout.revision} is installed, but has never started, because ${subject} stopped`,
+    { hint: `To start and check it: shoal service start ${first}. To undo it: shoal undo ${first}` },
+  );
+}
+
 /** The rollout after its watch has ended. */
 async function afterWatch(
   context: CommandContext,
@@ -232,8 +247,8 @@ async function changedServices(client: ControllerClient, { nodes }: RolloutView)
  * @param timeoutMs - how long the rollout may take. Default: as long as people pause it, or don't promote it
  * @param isBrief - print little unless it fails or is slow, and end with addresses and how to undo it
  * @param deploy - if it is brief, print phases and evidence instead of diffs
- * @throws ShoalError `step_failed` if the rollout fails, `conflict` if it is aborted or superseded,
- * `unavailable` on interruption
+ * @throws ShoalError `step_failed` if the rollout fails, `conflict` if it is aborted or superseded or has
+ * started nothing, `unavailable` on interruption
  */
 export async function followRollout(
   context: CommandContext,
@@ -263,7 +278,7 @@ export async function followRollout(
   await watchUntilEnd(context, client, { revision, timeoutMs }, print).finally(() => clearInterval(ticks));
   const ended = await findRollout(context, client, { revision });
   const end = wait ? await afterWatch(context, client, ended) : ended;
-  const failed = failure(end, context, requested);
+  const failed = failure(end, context, requested) ?? notStarted(end, deploy);
   if (end.status === 'succeeded' && failed === undefined && deploy?.withSpec !== false)
     await awaitEncryption(context, client, end);
   const isShown = context.json ? asOutput : failed !== undefined;

@@ -11,14 +11,16 @@ function absent(thrown: unknown): undefined {
 export async function checkCluster(client: ControllerClient): Promise<UpgradeStep[]> {
   const skipped = skippedRelease((await client.call('upgrade.get', {})).controller);
   if (skipped) return [skipped];
-  const [{ blueprints }, newest, { defaults }, { nodes }, { tokens }, alerts] = await Promise.all([
-    client.call('blueprint.list', {}),
-    client.call('revision.get', {}).catch(absent),
-    client.call('setting.list-defaults', {}),
-    client.call('network.get', {}),
-    client.call('token.list', {}),
-    client.call('setting.get', { name: 'alerts' }),
-  ]);
+  const [{ blueprints }, newest, { defaults }, { nodes }, { tokens }, alerts, { services }] =
+    await Promise.all([
+      client.call('blueprint.list', {}),
+      client.call('revision.get', {}).catch(absent),
+      client.call('setting.list-defaults', {}),
+      client.call('network.get', {}),
+      client.call('token.list', {}),
+      client.call('setting.get', { name: 'alerts' }),
+      client.call('service.list', {}),
+    ]);
   const spec = newest ? await parseSpecAsync(newest.spec, `revision ${newest.number}`) : { services: {} };
   const definitions = new Map(Object.entries(spec.services));
   const builtin = blueprints
@@ -35,6 +37,7 @@ export async function checkCluster(client: ControllerClient): Promise<UpgradeSte
     builtin,
     missingDefaults: defaults.filter(({ state }) => state === 'off'),
     hasPrivateAddresses: nodes.some(({ privateAddress }) => privateAddress !== ''),
+    stopped: services.filter(({ members }) => members['stopped']).map(({ name }) => name),
     hasJoinToken: tokens.some((token) => token.state === 'active' && token.for === undefined),
     hasAlertReceivers: Array.isArray(receivers) && receivers.length > 0,
   });

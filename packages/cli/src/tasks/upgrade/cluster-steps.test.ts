@@ -23,6 +23,7 @@ function stepsOf(services: Record<string, Params>, more: Partial<ClusterFacts> =
     hasPrivateAddresses: false,
     hasJoinToken: false,
     hasAlertReceivers: false,
+    stopped: [],
     ...more,
   };
   return clusterSteps(facts).map(({ name, services, stops }) => `${name}${stops ? '!' : ''}: ${services}`);
@@ -97,6 +98,10 @@ t.test('only the defaults that change something in a cluster are listed', (t) =>
   const spec = { services: {}, network: { privateAddresses: false } };
   t.equal(listed({}, { hasPrivateAddresses: true, spec }), '', 'the spec has decided');
   t.end();
+});
+
+t.test('those who have stopped a service are told that a release to it is no success', async (t) => {
+  t.same(stepsOf({}, { stopped: ['shop'] }), ['stopped-services: shop']);
 });
 
 t.test('an older controller is told which release to go through', (t) => {

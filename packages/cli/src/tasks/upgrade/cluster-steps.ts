@@ -23,6 +23,8 @@ export interface ClusterFacts {
   /** A token is active with which nodes can join. */
   readonly hasJoinToken: boolean;
   readonly hasAlertReceivers: boolean;
+  /** The services that an operator has stopped on a node. */
+  readonly stopped: readonly string[];
 }
 
 /** The only step for a controller of this version, if it is too old for an upgrade. */
@@ -86,6 +88,12 @@ const moreAlerts: UpgradeStep = {
   stops: false,
 };
 
+function stoppedServices({ stopped }: ClusterFacts): UpgradeStep[] {
+  const text =
+    'A deploy or apply that only reaches stopped instances now exits with 5. Its release is still installed';
+  return stopped.length === 0 ? [] : [{ name: 'stopped-services', services: stopped, text, stops: false }];
+}
+
 /** The steps of an upgrade from the previous release that concern a cluster. Those that stop it come first. */
 export function clusterSteps(facts: ClusterFacts): UpgradeStep[] {
   const defaults = facts.missingDefaults.flatMap((missing) => {
@@ -96,6 +104,7 @@ export function clusterSteps(facts: ClusterFacts): UpgradeStep[] {
     ...defaults,
     ...(facts.hasJoinToken ? [newHosts] : []),
     ...(facts.hasAlertReceivers ? [moreAlerts] : []),
+    ...stoppedServices(facts),
     ...updateSteps(facts.builtin),
   ];
   return steps.toSorted((a, b) => Number(b.stops) - Number(a.stops));

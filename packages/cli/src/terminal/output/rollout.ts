@@ -2,6 +2,7 @@ import {
   evidenceWords,
   formatDuration,
   isRolloutEnded,
+  isUnstarted,
   listed,
   notWorking,
   partly,
@@ -30,6 +31,7 @@ export function paintRolloutStatus(status: string, paint: Palette): string {
 
 function paintNodeStatus(node: RolloutNodeView, paint: Palette): string {
   if (node.needsUpgrade) return paint.warn('needs upgrade');
+  if (isUnstarted(node)) return paint.warn('not started');
   return paintRolloutStatus(
     node.status === 'undone' ? `${partly({ nodes: [node] })}undone` : node.status,
     paint,

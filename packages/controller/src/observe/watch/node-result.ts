@@ -40,7 +40,8 @@ export interface InstanceFacts {
 /** The evidence for a change; undefined: its load balancers have to see more of it first. */
 export function evidenceOf(known: InstanceFacts): EvidenceView | undefined {
   const { service, own, finding } = known;
-  const pooled = own?.traffic === 'enough' && !own.reviewMs ? {} : atBalancers(known);
+  const stopped = own?.traffic === 'stopped';
+  const pooled = stopped || (own?.traffic === 'enough' && !own.reviewMs) ? {} : atBalancers(known);
   if (finding.state !== 'fine' || pooled === undefined) return undefined;
   // Of two views of the same requests, the load balancers' is what clients got. Agents list their own last.
   const ownFound =
@@ -63,6 +64,7 @@ export function evidenceOf(known: InstanceFacts): EvidenceView | undefined {
   return {
     service,
     verified,
+    ...(stopped && { stopped }),
     text,
     ...(warning && { warning }),
     ...(lastingSteps.length > 0 && { lastingSteps }),

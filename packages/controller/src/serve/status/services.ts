@@ -147,12 +147,12 @@ export class Services {
     const { spec, blueprints } = await manifests.content(revision);
     const service = spec.services[view.name];
     const blueprint = service && blueprints.get(service.blueprint);
-    if (service === undefined || blueprint === undefined) return view;
+    const members = view.nodes.filter(({ state }) => state !== 'stopped');
+    const isStopped = members.length === 0 && view.nodes.length > 0;
+    if (service === undefined || blueprint === undefined || isStopped) return view;
     const byName = new Map(all.map((node) => [node.name, node]));
     const rank = ({ primary, state }: ServiceMember) => (state !== 'serving' ? 2 : primary ? 0 : 1);
-    const nodes = view.nodes
-      .toSorted((a, b) => rank(a) - rank(b))
-      .flatMap(({ node }) => byName.get(node) ?? []);
+    const nodes = members.toSorted((a, b) => rank(a) - rank(b)).flatMap(({ node }) => byName.get(node) ?? []);
     const addresses = await serviceAddresses(view.name, service, blueprint, nodes);
     // An owner needs the address of the load balancer, even if its nodes have nothing else in the scope.
     const entries = this.#deps.nodes.views().filter((node) => scope?.hasSiteOf(node.name) ?? true);

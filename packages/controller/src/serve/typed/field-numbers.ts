@@ -200,7 +200,7 @@ export const fieldNumbers: FieldNumbers = {
   'EventsListRequest': 'node service kinds since until limit',
   'EventsListRequest.Kinds': 'addition alert alert-resolved backup certificate change-rejected controller-changed controller-started drain drain-ended drift license user login login-failed maintenance node-crashed node-joined node-left node-removed node-changed node-returned node-unreachable recovery rollout rollout-ended service-healthy service-restarted service-unhealthy signing-key under-attack service-switchover',
   'EventsListResponse': 'events truncated',
-  'Evidence': 'service verified text warning lasting_steps',
+  'Evidence': 'service verified text warning lasting_steps stopped',
   'Factor': 'id kind label created_at used_at',
   'Factor.Kind': 'app passkey',
   'FactorChallenge': 'has_app passkey passkey_origin',

@@ -58,6 +58,8 @@ export const cliReasons = {
   'rollout-failed': 'step_failed',
   /** The rollout succeeded, but a service got worse while Shoal watched it afterwards. */
   'rollout-went-bad': 'step_failed',
+  /** The release is installed, but has never run, because an operator has stopped its service. */
+  'release-not-started': 'conflict',
   /** Somebody aborted the rollout. */
   'rollout-aborted': 'conflict',
   /** A newer revision was applied before the rollout ended. */

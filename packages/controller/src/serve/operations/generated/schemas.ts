@@ -971,6 +971,10 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
         type: 'boolean',
         description: "Clients' requests were compared. For a service without HTTP: its health check passed.",
       },
+      stopped: {
+        description:
+          'An operator has stopped the service, so the change was installed but has never run. Absent: no.',
+      },
       text: { type: 'string', description: "The evidence; if it isn't verified, first why not." },
       warning: { type: 'string', description: 'What got worse without failing the change. Absent: nothing.' },
       lastingSteps: {
@@ -1382,7 +1386,7 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
       exit: {
         type: 'string',
         description:
-          "How its process last ended unexpectedly: `exit code 1`, `signal SIGKILL`, `out of memory`. Absent if it didn't, or if the reason is unknown.",
+          "How its process last ended unexpectedly: `exit code 1`, `signal SIGKILL`, `out of memory ...`. Absent if it didn't, or if the reason is unknown.",
       },
       outerDrainMs: {
         type: 'integer',

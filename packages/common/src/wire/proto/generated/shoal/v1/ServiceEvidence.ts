@@ -20,7 +20,7 @@ export interface ServiceEvidence {
   'warnings'?: (string)[];
   /**
    * `enough`: its own requests were compared; `few`: they were watched, but were too few; empty: they weren't watched;
-   * `none`: it serves no HTTP, so its health check is the evidence.
+   * `none`: it serves no HTTP, so its health check is the evidence; `stopped`: an operator has stopped it.
    */
   'traffic'?: (string);
   /**
@@ -69,7 +69,7 @@ export interface ServiceEvidence__Output {
   'warnings': (string)[];
   /**
    * `enough`: its own requests were compared; `few`: they were watched, but were too few; empty: they weren't watched;
-   * `none`: it serves no HTTP, so its health check is the evidence.
+   * `none`: it serves no HTTP, so its health check is the evidence; `stopped`: an operator has stopped it.
    */
   'traffic': (string);
   /**
