@@ -659,6 +659,13 @@ export const subjects: readonly Subject[] = [
   ),
   subject(
     [
+      agent('converge/context/paths. converge/steps/staging. converge/attempt/journal. host/data-files.'),
+      controller('observe/telemetry/open-telemetry.'),
+    ],
+    [integration('own-names.')],
+  ),
+  subject(
+    [
       agent('converge/proxy/ converge/attempt/await-proxy.'),
       common('model/references/database-urls. api/recipes/application.'),
       docs('guides/postgresql-drivers.md'),

@@ -20,7 +20,7 @@ t.teardown(async () => {
   await cluster.destroy();
 });
 const web = cluster.lab.host('web-1');
-const guide = (heading: string, page = 'gitea.md') => procedure(heading, {}, `guides/${page}`);
+const guide = (heading: string) => procedure(heading, {}, 'guides/gitea.md');
 const shell = async (script: string) =>
   (await cluster.controller.exec(`exec 2>&1; cd /root; ${script}`, { timeoutMs: 600_000 })).stdout;
 const onNode = async (script: string) =>
