@@ -486,6 +486,7 @@ follows:
     {% endfor %}{{ backendFiles }}
     {{ clientCaFiles }}
   hosts: "{{ backendHosts }}"
+  ports: true
 
 health:
   # The digest proves that it runs with this very configuration: the process before answers 404.

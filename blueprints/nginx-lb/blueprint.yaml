@@ -362,6 +362,7 @@ follows:
     {{ backendFiles }}
     {{ clientCaFiles }}
   hosts: "{{ backendHosts }}"
+  ports: true
 
 health:
   # The digest proves that the workers run with this very configuration: those of another one answer 404.

@@ -61,6 +61,7 @@ export function createModules(deps: AgentDeps, hooks: AgentTestHooks): AgentModu
   const releases: ReleaseRouter = new ReleaseRouter({
     members: () => membership.pool.nodes(),
     inForce: () => converger.inForce(),
+    offered: () => converger.newestOffered,
     proxyAsks: () => converger.calls.asks(),
   });
   const publishState = () => {

@@ -2,6 +2,7 @@ import { parseAddress, version } from '@shoal/common';
 import type { AgentModules } from './agent-modules.js';
 import { standaloneClusterId } from './cluster/standalone/compile-local.js';
 import type { HealthFacts, TemplateFacts } from './converge/model/facts.js';
+import { listeningPorts } from './converge/model/listening-ports.js';
 import { serviceVersions } from './converge/release/service-versions.js';
 import type { AgentConfig } from './host/config.js';
 import type { NodeFacts } from './membership/tags.js';
@@ -47,6 +48,10 @@ export function gossipFacts({ node, identity, lease, converger, releases }: Agen
     revision: Number(runningRevision ?? 0),
     mix: converger.hasParts ? runningHash : undefined,
     services: (services ?? []).map(({ service = '', health = '' }) => ({ name: service, health })),
+    ports: listeningPorts(
+      converger.inForce(),
+      (services ?? []).map(({ service = '' }) => service),
+    ),
     pooled: (manifest?.services ?? [])
       .filter(({ pooled, proxies = [], peers }) => pooled || proxies.length > 0 || peers !== undefined)
       .map(({ name }) => name),

@@ -174,7 +174,7 @@ export * from './model/disruption/check-peers.js';
 export * from './model/disruption/policy.js';
 export type { BlueprintKind } from './model/kinds/blueprint-kinds.js';
 export { releasedByName } from './model/kinds/released-blueprints.js';
-export { mainPort } from './model/manifest/backend-ports.js';
+export { mainPort, mainPortIn } from './model/manifest/backend-ports.js';
 export * from './model/manifest/change-ranks.js';
 export * from './model/manifest/compressed-content.js';
 export * from './model/manifest/dormant-services.js';
@@ -263,6 +263,16 @@ export * from './model/spec-folder/render-spec-folder.js';
 export * from './model/spec-folder/spec-directory.js';
 export type { FolderEntry, SpecFiles } from './model/spec-folder/spec-files.js';
 export * from './model/template/condition.js';
+export {
+  announcedPort,
+  type MainPorts,
+  mainPortsOf,
+  type PoolTarget,
+  poolTarget,
+  portEntries,
+  portIn,
+  withOwnPorts,
+} from './model/template/member-ports.js';
 export * from './model/template/order-variables.js';
 export * from './model/template/prefer-site.js';
 export * from './model/template/render-template.js';

@@ -233,6 +233,7 @@ follows: Files and host names that can change outside Shoal, and that the progra
 follows.files:
   description: Files or folders to watch, one per line; a template. Shoal also warns before certificates in them expire.
   examples: ["{{ certificatePath }}"]
+follows.ports: The templates use each member's `port`, so pools follow a service that changes its main port.
 follows.hosts: Host names to watch for new addresses, one per line; a template.
 follows.notify:
   description: Whether the service reloads or restarts after such a change.

@@ -91,7 +91,7 @@ export interface Converger {
   report(): NodeReport;
   /** What runs on this host. */
   inForce(): Pick<ConvergeState, 'manifest' | 'services' | 'stopped' | 'kept'> &
-    Partial<Pick<ConvergeState, 'pools' | 'ports' | 'isLost'>>;
+    Partial<Pick<ConvergeState, 'pools' | 'ports' | 'isLost' | 'applied'>>;
   /** The highest revision that was offered since the agent started, even if it was rolled back. */
   readonly newestOffered?: Manifest | undefined;
   /** Whether the last offer had parts. */

@@ -34,6 +34,7 @@ import type { DriftRepair } from './drift/drift-repair.js';
 import type { DriftWatch } from './drift/drift-watch.js';
 import type { ManifestCheck } from './dry-run/manifest-check.js';
 import type { ServiceUpdates } from './loop/service-updates.js';
+import { listeningPort } from './model/listening-ports.js';
 import type { RepairOutcome } from './model/outcome.js';
 import { isStopped } from './model/state.js';
 import type { HostRendering } from './render/host-rendering.js';
@@ -268,7 +269,14 @@ export class HostConverger implements Converger {
   }
 
   surges(): ReturnType<Converger['surges']> {
-    return this.#deps.drains.surges;
+    const { drains, host } = this.#deps;
+    // Pools know an instance by the port on which it listens now, which a change may be about to leave.
+    return new Map(
+      [...drains.surges].map(([name, { port, replaces, isMainPort }]) => [
+        name,
+        { port, replaces: (isMainPort && listeningPort(host.state.current, name)) || replaces },
+      ]),
+    );
   }
 
   openRequests(service: string): Promise<OpenState> {

@@ -9,6 +9,7 @@ import {
   type MemberView,
   memberView,
   parseAddress,
+  portEntries,
   ShoalError,
   withIPv6,
 } from '@shoal/common';
@@ -16,7 +17,7 @@ import { Gossip, GossipError, type GossipOptions, type GossipStats } from '@shoa
 import { ClaimListener } from './claim-listener.js';
 import { ClusterSearch, isAlone } from './cluster-search.js';
 import { PoolKeeper, type PoolOptions } from './pool-keeper.js';
-import { type LeaveTags, type NodeFacts, nodeTags } from './tags.js';
+import { type LeaveTags, type NodeFacts, nodeTags, portsDigestTag } from './tags.js';
 
 /** What membership needs. */
 export interface MembershipOptions extends PoolOptions {
@@ -223,6 +224,7 @@ export class Membership {
     const facts = this.#options.facts();
     const tags = nodeTags({ ...facts, leaveTags });
     if (allServicesTag in tags) this.pool.serviceNames.add(facts.services.map(({ name }) => name));
+    if (portsDigestTag in tags) this.pool.serviceNames.add(portEntries(facts.ports ?? new Map()));
     return tags;
   }
 

@@ -1,5 +1,5 @@
 import { setTimeout as pause } from 'node:timers/promises';
-import { formatAddress, type MemberView, parseAddress, servicesOfTags } from '@shoal/common';
+import { announcedPort, formatAddress, type MemberView, parseAddress, servicesOfTags } from '@shoal/common';
 import { connectionProblem } from '../host/connection-problem.js';
 
 /** The ports that load balancers on this node send requests to, by service. */
@@ -123,12 +123,13 @@ function isDown(backend: Backend | undefined): boolean {
   return (backend?.failures ?? 0) >= failuresUntilDown;
 }
 
-/** Addresses of the member's services that load balancers here use. */
+/** Addresses of the member's services that load balancers here use. It may have missed a change of their ports. */
 function addressesOf({ address, tags }: MemberView, ports: BackendPorts): string[] {
   const { host } = parseAddress(address, 0);
-  return Object.keys(servicesOfTags(tags)).flatMap((service) =>
-    Object.hasOwn(ports, service) ? (ports[service] ?? []).map((port) => formatAddress({ host, port })) : [],
-  );
+  return Object.keys(servicesOfTags(tags))
+    .filter((service) => Object.hasOwn(ports, service))
+    .flatMap((service) => [ports[service] ?? [], announcedPort(tags, service) ?? []].flat())
+    .map((port) => formatAddress({ host, port }));
 }
 
 function tryConnection(address: string): Promise<string | undefined> {

@@ -8,6 +8,7 @@ import {
   withFormerServices,
 } from '@shoal/common';
 import type { Gossip } from '@shoal/gossip';
+import { portsDigestTag } from './tags.js';
 
 type Tags = MemberView['tags'];
 
@@ -16,9 +17,11 @@ const prefix = 'services/1 ';
 /** Wait before an unanswered question is repeated, milliseconds. */
 const askAgainMs = 1000;
 
+const digestsOf = (tags: Tags): string[] => [namesDigestOf(tags) ?? [], tags[portsDigestTag] ?? []].flat();
+
 /**
- * Completes the tags of members whose services don't fit into them (see `allServicesTag`). Members ask each other for
- * the names. A list is identified by its digest, so any member can answer, and late answers do no harm.
+ * Completes the tags of members whose services or ports don't fit into them (see `allServicesTag` and `portsDigestTag`).
+ * Members ask each other for the lists. A list is identified by its digest, so any member can answer, and late answers do no harm.
  */
 export class ServiceNames {
   readonly #changed: () => void;
@@ -26,6 +29,8 @@ export class ServiceNames {
   readonly #lists = new Map<string, readonly string[]>();
   /** The last tags of each member that could be completed, before that. */
   readonly #last = new Map<string, Tags>();
+  /** The last ports of each member that were known, for the tag `prt`. */
+  readonly #lastPorts = new Map<string, string | undefined>();
   readonly #asked = new Set<string>();
   #gossip: Gossip | undefined;
   #timer: NodeJS.Timeout | undefined;
@@ -39,7 +44,9 @@ export class ServiceNames {
   restore(members: readonly MemberView[]): void {
     for (const { name, tags } of members) {
       this.#last.set(name, tags);
+      this.#lastPorts.set(name, tags['prt']);
       if (namesDigestOf(tags) !== undefined) this.add(Object.keys(servicesOfTags(tags)));
+      if (portsDigestTag in tags && tags['prt']) this.add(tags['prt'].split(','));
     }
   }
 
@@ -49,7 +56,7 @@ export class ServiceNames {
     const digest = digestOfNames(sorted);
     if (this.#lists.has(digest)) return;
     const current = (this.#gossip?.members() ?? []).map(({ tags }) => tags);
-    const used = new Set([...this.#last.values(), ...current].map(namesDigestOf));
+    const used = new Set([...this.#last.values(), ...current].flatMap(digestsOf));
     for (const known of this.#lists.keys()) if (!used.has(known)) this.#lists.delete(known);
     this.#lists.set(digest, sorted);
   }
@@ -59,13 +66,26 @@ export class ServiceNames {
     this.#gossip = gossip;
     gossip?.on('message', ({ body }) => this.#receive(body));
     gossip?.on('change', ({ type, member }) => {
-      if (type === 'forget') this.#last.delete(member.name);
+      if (type === 'forget') for (const map of [this.#last, this.#lastPorts]) map.delete(member.name);
       else this.#ask(member, member.name);
     });
   }
 
-  /** The member with all services in `svc` and `drain`. Until its names arrive, it keeps its former services. */
+  /** The member with all services in `svc`, `drain` and `prt`. Until a list arrives, it keeps its former one. */
   complete(member: MemberView): MemberView {
+    return this.#withPorts(this.#withServices(member));
+  }
+
+  #withPorts(member: MemberView): MemberView {
+    const { name, tags } = member;
+    const digest = tags[portsDigestTag];
+    const prt =
+      digest === undefined ? tags['prt'] : (this.#lists.get(digest)?.join() ?? this.#lastPorts.get(name));
+    this.#lastPorts.set(name, prt);
+    return prt === undefined || prt === tags['prt'] ? member : { ...member, tags: { ...tags, prt } };
+  }
+
+  #withServices(member: MemberView): MemberView {
     const tags = this.#completed(member.tags);
     if (tags !== undefined) {
       this.#last.set(member.name, member.tags);
@@ -83,11 +103,12 @@ export class ServiceNames {
   }
 
   #ask({ tags }: Pick<MemberView, 'tags'>, whom: string): void {
-    const digest = namesDigestOf(tags);
-    if (digest === undefined || this.#lists.has(digest) || this.#asked.has(digest)) return;
-    this.#asked.add(digest);
-    this.#send(whom, { from: this.#gossip?.self.name, digest });
-    this.#timer ??= setTimeout(() => this.#askAgain(), askAgainMs).unref();
+    for (const digest of digestsOf(tags)) {
+      if (this.#lists.has(digest) || this.#asked.has(digest)) continue;
+      this.#asked.add(digest);
+      this.#send(whom, { from: this.#gossip?.self.name, digest });
+      this.#timer ??= setTimeout(() => this.#askAgain(), askAgainMs).unref();
+    }
   }
 
   /** Also asks other members, because the owner may be out of reach. */

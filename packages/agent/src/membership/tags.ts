@@ -1,9 +1,11 @@
 import {
   allServicesTag,
+  digestOfNames,
   healthMark,
   type LeaseState,
   leaseTag,
   packServices,
+  portEntries,
   type SurgePorts,
   surgeTag,
   type TaggedService,
@@ -31,6 +33,8 @@ export interface NodeFacts {
   readonly mix?: string | undefined;
   /** Service name to health. */
   readonly services: readonly { readonly name: string; readonly health: string }[];
+  /** The main port on which each service listens now. Default: none. */
+  readonly ports?: ReadonlyMap<string, number>;
   /** Services that other nodes look for. They come first if not all fit. Default: none. */
   readonly pooled?: readonly string[];
   /** Services that load balancers should send no new requests to; `*`: all. Default: none. */
@@ -54,6 +58,9 @@ export interface NodeFacts {
   readonly leaveTags?: LeaveTags | undefined;
 }
 
+/** Stands for the tag `prt` if that doesn't fit: the digest of its entries, which members ask each other for. */
+export const portsDigestTag = 'prd';
+
 /** Most bytes for a member's tags: memberlist allows 512, and Serf's format uses one. */
 export const maxTagBytes = 511;
 
@@ -62,7 +69,7 @@ type Tags = Readonly<Record<string, string>>;
 /**
  * The node's tags: `role`, `id` (cluster), `site`, `ver`, `tier`, `lease` (see `leaseTag`), `rev`, `pri` (see `primaryTag`),
  * `vote` (see `voterTag`), `ref` (see `refusedTag`), `srg` (see `surgeTag`), `chg`, `rel`, `mix` and `hold` (see release-tags.ts),
- * `cut` (see `cutOffTag`), `drain` as `web,api` or `*` if anything drains,
+ * `cut` (see `cutOffTag`), `drain` as `web,api` or `*` if anything drains, `prt` as `web:8080,api:3000` or else `portsDigestTag`,
  * and `svc` as `web:h,api:u` (h healthy, u unhealthy, ? unknown). If the services
  * don't fit, `allServicesTag` has all of them, and `svc` ends with the number of those that it leaves out, such as
  * `+3`. If that isn't enough, the site's name is cut.
@@ -84,6 +91,7 @@ const releaseEntries = { least: 5, most: 24 } as const;
 
 function tagsWith(facts: NodeFacts, entries: number, limit: number): Tags {
   const { draining = [], pooled = [] } = facts;
+  const ports = portEntries(facts.ports ?? new Map());
   const base = {
     role: 'agent',
     id: facts.clusterId,
@@ -101,6 +109,7 @@ function tagsWith(facts: NodeFacts, entries: number, limit: number): Tags {
     ...(facts.phases && phaseTag(facts.phases, entries)),
     ...(facts.holdAnswers && holdTag(facts.holdAnswers, entries)),
     ...facts.leaveTags,
+    ...(ports.length > 0 && { [portsDigestTag]: digestOfNames(ports) }),
   };
   const services = facts.services.map(({ name, health }) => ({
     name,
@@ -111,8 +120,10 @@ function tagsWith(facts: NodeFacts, entries: number, limit: number): Tags {
   const drain = draining.length === 0 ? {} : { drain: draining.join() };
   const whole = { ...(services.length === 0 ? base : withServices(base, services)), ...drain };
   const versioned = { ...whole, ...(facts.versions && versionTag(facts.versions)) };
-  if (encodedBytes(versioned) <= limit) return versioned;
-  if (encodedBytes(whole) <= limit) return whole;
+  const { [portsDigestTag]: digest, ...rest }: Tags = versioned;
+  const spelled = digest === undefined ? rest : { ...rest, prt: ports.join() };
+  const fitting = [spelled, versioned, whole].find((tags) => encodedBytes(tags) <= limit);
+  if (fitting) return fitting;
   if (services.length === 0) return withShortSite({ ...base, ...drainAll }, limit);
   const isPooled = ({ name }: TaggedService): number => Number(pooled.includes(name));
   const ordered = services.toSorted((a, b) => isPooled(b) - isPooled(a));

@@ -1,13 +1,14 @@
-import type { LeftoverView, StatusView } from '@shoal/common';
-import t from 'tap';
+import type { LeftoverView, RolloutView, StatusView } from '@shoal/common';
+import t, { type Test } from 'tap';
 import { parse } from 'yaml';
 import { createCluster } from '../../cluster/cluster.js';
 import { describeLoad, startLabLoad } from '../../cluster/load.js';
 import type { Host } from '../../machine/host.js';
 
-// A recipe's site with a password, the firewall of its backend, and what a purge does with a user that owns files.
+// A recipe's site with a password, the firewall of its backend, what a purge does with a user that owns files, and
+// services that change their ports.
 
-t.setTimeout(900_000);
+t.setTimeout(1_500_000);
 const cluster = await createCluster({ nodes: ['web', 'lb1', 'lb2'] });
 const { lab, controller } = cluster;
 t.teardown(async () => {
@@ -158,4 +159,144 @@ t.test('a purge keeps the user that owns files in a writable path', async (t) =>
     code: 7,
     stdout: /Permission denied/,
   });
+});
+
+/** `api` has two instances. Of the others, `solo` restarts, `copied` has a second copy meanwhile, and `site` reloads. */
+const firstPorts = { api: 8100, solo: 8200, copied: 8300, site: 8081 };
+type Ports = typeof firstPorts;
+const names = Object.keys(firstPorts);
+const moved = (by: number): Ports =>
+  Object.fromEntries(Object.entries(firstPorts).map(([name, port]) => [name, port + by])) as Ports;
+
+const server =
+  'http.createServer((_, out) => out.end(os.hostname() + ":" + process.env.PORT)).listen(process.env.PORT)';
+const relay = `http.createServer(async ({ method, headers }, out) => {
+  const next = process.env[headers.host.split('.')[0]];
+  const answer = next && (await fetch('http://' + next, { method }).catch(() => new Response('', { status: 502 })));
+  out.writeHead(answer?.status ?? 200).end(await answer?.text());
+}).listen(8400)`;
+
+function withPorts(ports: Ports, rollout: object = {}): string {
+  const app = (nodes: string[], program: string, params: object) => ({
+    ...{ blueprint: 'app', nodes },
+    params: { package: 'base-files', command: ['/usr/lib/shoal/node', '-e', program], ...params },
+  });
+  const { api: _, ...named } = ports;
+  const pools = {
+    service: 'api',
+    backends: Object.fromEntries(
+      Object.entries(named).map(([service, port]) => [service, { service, port }]),
+    ),
+    sites: Object.keys(named).map((backend) => ({ hosts: [`${backend}.test`], backend })),
+  };
+  const environment = Object.fromEntries(names.map((address) => [address, { address, via: 'proxy' }]));
+  const services = {
+    api: { ...app(['web', 'lb1'], server, { port: ports.api }), reachableFrom: 'balancers-and-callers' },
+    solo: app(['lb2'], server, { port: ports.solo }),
+    copied: app(['web'], server, { port: ports.copied, surgePort: 8399 }),
+    site: { blueprint: 'nginx', nodes: ['web'], params: { listenPort: ports.site, body: 'site' } },
+    'site-lb': { blueprint: 'haproxy', nodes: ['lb2'], params: pools },
+    'second-lb': { blueprint: 'nginx-lb', nodes: ['lb1'], params: pools },
+    relay: app(['lb2'], relay, { port: 8400, environment }),
+  };
+  return JSON.stringify({ cluster: 'shoal', services, rollout: { gate: { observe: '2s' }, ...rollout } });
+}
+
+const entrances = {
+  haproxy: `http://${lb2.address}`,
+  nginx: `http://${lb1.address}`,
+  calls: `http://${lb2.address}:8400`,
+};
+
+/** Who answers for a service at an entrance, sorted. */
+async function answering(entrance: string, service: string): Promise<string> {
+  const urls = Array.from({ length: 6 }, () => entrance);
+  const curl = ['curl', '-s', '-m', '5', '-w', '\\n', '-H', `Host: ${service}.test`, ...urls];
+  const { stdout } = await controller.exec(curl, { check: false });
+  return [...new Set(stdout.split('\n').filter(Boolean))].sort().join();
+}
+
+const allAnswer = (service: string, wanted: string) =>
+  Promise.all(
+    Object.entries(entrances).map(([name, entrance]) =>
+      until(`${wanted} through ${name}`, async () => (await answering(entrance, service)) === wanted),
+    ),
+  );
+
+/** Fails the test if a request fails during the work, or if a stranger can connect to `api` on one of these ports. */
+async function underLoad(t: Test, apiPorts: number[], work: () => Promise<unknown>): Promise<void> {
+  const mix = names.map((name) => ({ host: `${name}.test`, path: '/' }));
+  const start = (targets: string[]) =>
+    startLabLoad(lab, { targets, requestsPerSecond: 20, mix, timeoutMs: 60_000 });
+  const loads = Object.values(entrances).map((entrance) => start([entrance]));
+  const stranger = start(apiPorts.map((port) => `http://${web.address}:${port}`));
+  await work().finally(() => Promise.all([...loads, stranger].map((load) => load.stop())));
+  for (const [at, name] of Object.keys(entrances).entries()) {
+    const report = await loads[at]?.stop();
+    if (report) t.comment(`${name}: ${describeLoad(report)}`);
+    // A reload of nginx closes idle connections, on which a client then repeats its request.
+    t.same(
+      report?.failures.filter(({ retried }) => name !== 'nginx' || retried !== 'answered'),
+      [],
+      name,
+    );
+  }
+  t.same((await stranger.stop()).bodies, {}, 'the firewall covers both ports');
+}
+
+const rolloutIs = (status: string) =>
+  lab.waitFor(
+    async () => {
+      const { stdout } = await cluster.shoal(['rollout', 'show', '--json'], { check: false });
+      return (JSON.parse(stdout || '{}') as RolloutView).status === status;
+    },
+    { what: `the rollout to be ${status}`, timeoutMs: 240_000, intervalMs: 2000 },
+  );
+
+t.test('ports change without a failed request, also if a load balancer changes first', async (t) => {
+  await cluster.apply(withPorts(firstPorts), 'a test');
+  await allAnswer('api', 'lb1:8100,web:8100');
+  await underLoad(t, [8100, 8101], async () => {
+    const rollout = { strategy: 'canary', canary: { nodes: ['lb2'], promote: '1s' } };
+    t.comment((await cluster.apply(withPorts(moved(1), rollout), 'a test')).stdout);
+  });
+  await allAnswer('api', 'lb1:8101,web:8101');
+});
+
+t.test('a canary serves on its new ports, after a reboot without the controller too', async (t) => {
+  await underLoad(t, [8101, 8102], async () => {
+    const rollout = { strategy: 'canary', canary: { nodes: ['web'], promote: 'manual' } };
+    await cluster.shoal(['apply', '-', '--yes', '--no-wait'], { input: withPorts(moved(2), rollout) });
+    await rolloutIs('awaiting-promotion');
+  });
+  await controller.exec('systemctl stop shoal-controller');
+  await lb2.exec('systemctl disable shoal-agent');
+  await Promise.all([web.reboot(), lb2.reboot()]);
+  await allAnswer('api', 'lb1:8101,web:8102');
+  await lb2.exec('systemctl enable --now shoal-agent');
+  await controller.exec('systemctl start shoal-controller');
+  await allAnswer('copied', 'web:8302');
+  await allAnswer('site', 'site');
+});
+
+t.test('its ports are rolled back without a failed request', async (t) => {
+  await rolloutIs('awaiting-promotion');
+  await until(
+    'all nodes',
+    async () => (await cluster.ask<StatusView>('status')).nodes['offline'] === undefined,
+  );
+  await underLoad(t, [8101, 8102], async () => {
+    await cluster.shoal(['rollout', 'abort'], { check: false, timeoutMs: 240_000 });
+    await rolloutIs('undone');
+  });
+  await allAnswer('api', 'lb1:8101,web:8101');
+});
+
+t.test('a node that missed the change serves on its former port', async () => {
+  await lb1.powerCut();
+  await until('the node to be offline', async () => !(await cluster.node(lb1)).connected);
+  await cluster.apply(withPorts({ ...moved(1), api: 8103 }), 'a test');
+  await controller.exec('systemctl stop shoal-controller');
+  await lb1.boot();
+  await allAnswer('api', 'lb1:8101,web:8103');
 });

@@ -12,6 +12,8 @@ export interface FutureService {
   readonly files: NotifyingFiles;
   readonly drain?: RenderedDrain | undefined;
   readonly asked?: OperatorCommand;
+  /** The main port on which it should listen. */
+  readonly port?: number | undefined;
 }
 
 /**

@@ -1,4 +1,5 @@
 import { guardsOf } from '../drain/guards.js';
+import { listeningPort } from '../model/listening-ports.js';
 import type { AttemptContext } from './attempt-context.js';
 import { awaitDisruption } from './await-disruption.js';
 import { type FutureService, predict } from './disruptive-steps.js';
@@ -17,7 +18,7 @@ export interface Target extends FutureService {
 
 /** The phases that protect a service's clients before it is interrupted. They are the same for every trigger. */
 export function guardPhases(target: Target, attempt: AttemptContext): RunPhase {
-  const { name, drain, change, undone } = target;
+  const { name, drain, change, undone, port } = target;
   const { host } = attempt;
   return async ({ phase, step }, found) => {
     switch (phase) {
@@ -26,6 +27,7 @@ export function guardPhases(target: Target, attempt: AttemptContext): RunPhase {
         const isInForce = services.some((one) => one.name === name && one.supervised);
         return found({
           ...(isInForce && (await predict(target, step, host))),
+          changesPort: isInForce && port !== undefined && port !== listeningPort(host.state.current, name),
           hasGuards: guardsOf(name, services).length > 0,
           isGuard: drain?.guards !== undefined,
         });

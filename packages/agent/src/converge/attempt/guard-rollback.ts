@@ -1,5 +1,6 @@
 import { messageOf } from '@shoal/common';
 import { inPlace } from '../drain/guards.js';
+import { mainPortOf } from '../model/listening-ports.js';
 import type { ServiceInForce } from '../model/state.js';
 import type { AttemptContext } from './attempt-context.js';
 import { isDisruptive } from './disruptive-steps.js';
@@ -25,7 +26,10 @@ export async function guardRollback(
   const { handOver: _, ...drain } = old.drain ?? inPlace;
   const handOver = running.drain?.handOver;
   const target = { ...old, drain: { ...drain, ...(handOver && { handOver }) }, undone: running };
-  const run = guardPhases({ ...target, change: 'restart' }, attempt);
+  const run = guardPhases(
+    { ...target, port: mainPortOf(host.state.current.manifest, name), change: 'restart' },
+    attempt,
+  );
   const restarts = await isDisruptive({ ...old, drain: undefined }, undefined, host);
   const isExempt = !restarts || !(await healthOf(running, host)).healthy;
   const done: Phase[] = [];

@@ -1,5 +1,6 @@
 import { mergePorts } from '../../membership/offline-backends.js';
 import { failedAfter, keptOf } from '../model/failures.js';
+import { withoutPorts } from '../model/listening-ports.js';
 import { namesIn } from '../model/part.js';
 import type { RenderedService } from '../model/rendered.js';
 import type { ConvergeState, ServiceInForce } from '../model/state.js';
@@ -44,6 +45,10 @@ export function newState(
     ...(begin.purpose === 'manifest' && { kept: keptOf(before, (name) => !scope.has(name)) }),
     ...(!isWorker && before.isLost && { isLost: false }),
     services,
+    applied: withoutPorts(
+      before.applied,
+      applied.map(({ name }) => name),
+    ),
     ...(stopped && { stopped }),
     ...(keptOut && { keptOut }),
     ...markEnded(begin, before),

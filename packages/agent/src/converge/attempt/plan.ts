@@ -11,6 +11,8 @@ export interface Findings {
   readonly affects?: boolean;
   /** The step leads to a restart or a stop of the running process. */
   readonly restarts?: boolean;
+  /** The service moves to another main port. Even after a reload, pools need a moment to follow. */
+  readonly changesPort?: boolean;
   readonly needsDrain?: boolean;
   /** No other node serves, so a second copy takes the requests. */
   readonly needsSurge?: boolean;
@@ -65,7 +67,7 @@ export function planOf(trigger: Trigger, steps: readonly (RenderedStep | undefin
       ['surge', (s) => leaves(s) && s.needsSurge, 'once'],
       ['drain', leaves, 'once'],
       ['announce', (s) => s.differs && isProcess],
-      ['hold', (s) => s.restarts && isProcess, 'once'],
+      ['hold', (s) => (s.restarts || s.changesPort) && isProcess, 'once'],
       ['restart-helpers', (s) => s.differs && isProcess, 'once'],
       ['refresh', (s) => s.differs],
       ['apply', (s) => s.differs],

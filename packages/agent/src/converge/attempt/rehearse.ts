@@ -9,6 +9,7 @@ import {
 } from '@shoal/common';
 import { StepError } from '../../host/step-error.js';
 import { throwIfStopped } from '../context/signals.js';
+import { mainPortOf } from '../model/listening-ports.js';
 import type { RenderedService } from '../model/rendered.js';
 import { StepFailed } from '../model/step-failed.js';
 import { type Backends, lostBackends, lostWords, readBackends } from '../rehearsal/backends.js';
@@ -50,7 +51,8 @@ export function rehearsalOf(
   if (rehearsal === undefined) return undefined;
   const old = host.state.current.services.find(({ name }) => name === service.name)?.origins;
   const { address, listenAddress = address } = facts().node;
-  const stages = stagesOf(old, originsOf(service), rehearsal.backendPorts ?? [], listenAddress);
+  const main = { before: mainPortOf(host.state.current.manifest, service.name), after: service.port };
+  const stages = stagesOf(old, originsOf(service), rehearsal.backendPorts ?? [], listenAddress, main);
   return stages.length === 0 ? undefined : { ...rehearsal, stages };
 }
 

@@ -64,6 +64,7 @@ const nothingToDo: Findings = {
   needsFetch: false,
   affects: false,
   restarts: false,
+  changesPort: false,
   needsDrain: false,
 };
 
@@ -289,9 +290,17 @@ export class ServiceChange {
   }
 
   #target(): Target {
-    const { name, process } = this.#service;
+    const { name, process, port } = this.#service;
     this.#files ??= notifyingFiles(this.#service);
-    return { name, process, files: this.#files, drain: this.#drain(), asked: this.#asked, change: 'restart' };
+    return {
+      name,
+      process,
+      port,
+      files: this.#files,
+      drain: this.#drain(),
+      asked: this.#asked,
+      change: 'restart',
+    };
   }
 
   /** A service that load balancers are using leaves their pools for any change, so that it can be rehearsed there. */

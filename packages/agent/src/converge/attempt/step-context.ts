@@ -29,7 +29,11 @@ export function stepContext(service: RenderedService, step: string, attempt: Ste
       const { id, asked } = attempt.journal.begin;
       // A rollback must know what the process has, even if the disk is full.
       const error = await state.remember(
-        setApplied(service.name, { ...applied, ...(asked && { askedIn: id }) }),
+        setApplied(service.name, {
+          ...applied,
+          ...(service.port && { port: service.port }),
+          ...(asked && { askedIn: id }),
+        }),
       );
       if (error !== undefined) throw error;
     },

@@ -1,5 +1,7 @@
-import type { SurgePorts } from '@shoal/common';
+import type { RenderedSurge } from '../model/rendered.js';
 import { ReleasePhases } from './release-phases.js';
+
+type Surge = Omit<RenderedSurge, 'unit'>;
 
 /** Means all services of the node. */
 export const everyService = '*';
@@ -14,7 +16,7 @@ const mostSurges = 10;
 export class Drains {
   readonly phases: ReleasePhases;
   readonly #changing = new Set<string>();
-  readonly #surges = new Map<string, SurgePorts>();
+  readonly #surges = new Map<string, Surge>();
   readonly #surging = new Set<string>();
   readonly #changed: () => void;
   readonly #findStandby: () => readonly string[];
@@ -92,7 +94,7 @@ export class Drains {
   }
 
   /** The second copies that load balancers should know, by service. */
-  get surges(): ReadonlyMap<string, SurgePorts> {
+  get surges(): ReadonlyMap<string, Surge> {
     return this.#surges;
   }
 
@@ -103,7 +105,7 @@ export class Drains {
   }
 
   /** Announces a service's second copy. Undefined: it is about to stop. */
-  surge(service: string, ports: SurgePorts | undefined): void {
+  surge(service: string, ports: Surge | undefined): void {
     if (ports === undefined) this.#surges.delete(service);
     else this.#surges.set(service, ports);
     this.#surging[ports ? 'add' : 'delete'](service);

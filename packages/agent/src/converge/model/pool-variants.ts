@@ -3,10 +3,14 @@ import {
   backendId,
   formatAddress,
   type Locality,
+  type MainPorts,
+  type PoolTarget,
+  poolTarget,
   preferSite,
   servingMembers,
   sha256,
   type TemplateMember,
+  withOwnPorts,
   withSurges,
 } from '@shoal/common';
 
@@ -50,6 +54,7 @@ export function poolVariants(
   params: PoolParams,
   members: Members,
   locality?: Locality,
+  mainPorts?: MainPorts,
 ): Record<string, PoolVariants> {
   const backends = Object.entries(params.backends ?? {}).map(([name, backend]) => ({
     ...backend,
@@ -61,7 +66,8 @@ export function poolVariants(
   const limit = Math.min(mostServersInPool, mostServers / pools.length);
   return Object.fromEntries(
     pools.flatMap((one) => {
-      const variants = variantsOf(one, members, limit / serverCost(one), locality);
+      const target = poolTarget(one.service ?? '', one.port ?? 0, mainPorts);
+      const variants = variantsOf(target, members, limit / serverCost(one), locality);
       return variants ? [[one.pool, variants]] : [];
     }),
   );
@@ -79,16 +85,18 @@ function serverCost({ sticky = 'none', weights = {} }: Pool): number {
 }
 
 function variantsOf(
-  { service = '', port = 0 }: Pool,
+  target: PoolTarget,
   members: Members,
   limit: number,
   locality: Locality | undefined,
 ): PoolVariants | undefined {
-  const all = members.filter(({ services }) => Object.hasOwn(services, service));
+  const { service } = target;
+  const running = members.filter(({ services }) => Object.hasOwn(services, service));
+  const all = withOwnPorts(running, target);
   if (all.length === 0) return undefined;
   const subsets = largestSubsets(all, limit);
   const keys = [all, ...subsets].map(keyOf);
-  const choice = choose(keys, servingMembers(withSurges(all, service, port), service));
+  const choice = choose(keys, withOwnPorts(servingMembers(withSurges(running, target), service), target));
   if (choice === undefined) return undefined;
   const marked = (pool: Members): Members => (locality ? preferSite(pool, service, locality) : pool);
   return { id: sha256(keys.join(';')).slice(-12), all: marked(all), subsets: subsets.map(marked), choice };

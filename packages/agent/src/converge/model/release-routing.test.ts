@@ -46,7 +46,7 @@ t.test('load balancers only ask during a release', async (t) => {
 
 t.test('assets come from the pool, and from instances that drain for a change', async (t) => {
   const sources = (...members: Instance[]): string[] =>
-    assetSources(members, 'shop', 80).map(({ instances }) =>
+    assetSources(members, { service: 'shop', port: 80, isMainPort: false }).map(({ instances }) =>
       instances.map(({ name, port = '' }) => name + port).join(),
     );
   t.same(sources(node('a', leaving), node('b'), node('c', { versions }), node('d')), ['b,d', 'c', 'a']);

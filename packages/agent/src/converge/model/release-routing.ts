@@ -1,4 +1,11 @@
-import { hasSurge, servingMembers, type TemplateMember, withSurges } from '@shoal/common';
+import {
+  hasSurge,
+  type PoolTarget,
+  servingMembers,
+  type TemplateMember,
+  withOwnPorts,
+  withSurges,
+} from '@shoal/common';
 import type { PoolMember } from '../../membership/pool.js';
 import { runsRefused } from '../../membership/refused-tag.js';
 import {
@@ -51,8 +58,9 @@ export function askLevel(members: readonly Instance[], service: string): number 
 }
 
 /** Where to look for an asset: in the pool first, then at instances that have just left it for a change. */
-export function assetSources(members: readonly Instance[], service: string, port: number): VersionGroup[] {
-  const instances = withSurges(members, service, port);
+export function assetSources(members: readonly Instance[], target: PoolTarget): VersionGroup[] {
+  const { service, port } = target;
+  const instances = withOwnPorts(withSurges(members, target), target);
   const leaving = instances.filter(
     (one) => livePhase(one, service) === 'draining' && !runsRefused(one.tags, service),
   );

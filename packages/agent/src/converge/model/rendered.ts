@@ -322,6 +322,8 @@ export interface RenderedDrain {
 /** The unit of a temporary second copy. */
 export interface RenderedSurge extends SurgePorts {
   readonly unit: string;
+  /** It stands in for the service's main port, on whichever number the instance listens. */
+  readonly isMainPort?: boolean;
 }
 
 /** What others change, and the program only reads when it starts or reloads. */
@@ -387,6 +389,8 @@ export interface SuppliedVersions {
 
 /** A service that is ready to be applied. */
 export interface RenderedService {
+  /** Its main port, if it has one. */
+  readonly port?: number;
   readonly name: string;
   readonly steps: readonly RenderedStep[];
   readonly process: ProcessSpec;

@@ -29,6 +29,8 @@ export interface Applied {
   /** Digest of how the process is run: unit, or command and environment. */
   readonly definition: string;
   readonly files: NotifyingFiles;
+  /** Its main port, until the change that did so is in force. */
+  readonly port?: number;
   /** The id of the attempt, if it did so because an operator asked. */
   readonly askedIn?: string;
 }

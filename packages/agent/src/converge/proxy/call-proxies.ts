@@ -106,10 +106,12 @@ export class CallProxies {
    */
   async add(caller: string, links: readonly CallLink[], local: readonly string[]): Promise<void> {
     const { members, node } = this.#deps.facts();
-    const instances = members.filter(({ name }) => name === node.name).map(instanceOf);
-    for (const link of links)
-      if (local.includes(link.service) && !this.#pools[poolKey(link)]?.instances.length)
-        this.#pools = { ...this.#pools, [poolKey(link)]: { instances, heldUntil: 0 } };
+    const own = members.filter(({ name }) => name === node.name);
+    for (const link of links) {
+      if (!local.includes(link.service) || this.#pools[poolKey(link)]?.instances.length) continue;
+      const instances = own.map((one) => instanceOf(one, link.service));
+      this.#pools = { ...this.#pools, [poolKey(link)]: { instances, heldUntil: 0 } };
+    }
     await this.#use(caller, mergeLinks(this.#proxies.get(caller)?.links ?? [], links));
   }
 

@@ -4,6 +4,7 @@ import {
   coded,
   messageOf,
   parseAddress,
+  portIn,
   SerialQueue,
   sha256,
   splitPem,
@@ -17,7 +18,7 @@ import { mustRun } from '../context/step-handler.js';
 import type { TemplateFacts } from '../model/facts.js';
 import type { CallLink } from '../model/rendered.js';
 import { callsStatus, callsUnit } from './call-links.js';
-import { type CallPools, poolKey } from './call-pools.js';
+import { type CallPools, poolKey, targetOf } from './call-pools.js';
 import { type ConfiguredLink, callsConfig, poolOf } from './calls-config.js';
 import { CallsStatus } from './calls-status.js';
 import { callMembersFile } from './follow-members.js';
@@ -71,10 +72,10 @@ export class CallProxy {
   follow(pools: CallPools): Promise<void> {
     const members = this.links.map((link) => {
       const { instances = [], heldUntil = 0 } = pools[poolKey(link)] ?? {};
-      const servers = instances.map(({ address, port = link.port, isBackup }) => ({
-        ...parseAddress(address, 0),
-        port,
-        isBackup: Boolean(link.preferSite && isBackup),
+      const servers = instances.map((one) => ({
+        ...parseAddress(one.address, 0),
+        port: portIn(targetOf(link), one),
+        isBackup: Boolean(link.preferSite && one.isBackup),
       }));
       return { pool: poolOf(link), heldUntil, servers };
     });

@@ -27,20 +27,22 @@ export interface Stage {
 
 /**
  * The URLs to rehearse at. Load balancers keep using `backendPorts` (`http:8080`) at the node's `address`, wherever the
- * service moves, so these come first. `old`: undefined if unknown.
+ * service moves, so these come first. `old`: undefined if unknown. `main`: pools do follow the service's main port.
  */
 export function stagesOf(
   old: readonly Origin[] | undefined,
   next: readonly Origin[],
   backendPorts: readonly string[],
   address: string,
+  main: Partial<Record<keyof Stage, number | undefined>> = {},
 ): Stage[] {
   const urlOf = ({ protocol, host, port }: Omit<Origin, 'name'>): string =>
     `${protocol}://${formatAddress({ host: host || address, port })}`;
   const pooled = backendPorts.map((text): Stage => {
     const [scheme, port] = text.split(':');
-    const url = urlOf({ protocol: scheme === 'https' ? 'https' : 'http', host: '', port: Number(port) });
-    return { before: url, after: url };
+    const origin = { protocol: scheme === 'https' ? 'https' : 'http', host: '', port: Number(port) } as const;
+    const former = (origin.port === main.after && main.before) || origin.port;
+    return { before: urlOf({ ...origin, port: former }), after: urlOf(origin) };
   });
   const own = next.map((origin) => ({
     before: urlOf(old?.find(({ name }) => name === origin.name) ?? origin),

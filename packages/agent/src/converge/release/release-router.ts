@@ -1,5 +1,12 @@
 import { isDeepStrictEqual } from 'node:util';
-import { type Address, formatAddress, servingMembers } from '@shoal/common';
+import {
+  type Address,
+  formatAddress,
+  type Manifest,
+  type PoolTarget,
+  portIn,
+  servingMembers,
+} from '@shoal/common';
 import { systemClock as clock } from '../../host/clock.js';
 import type { PoolMember } from '../../membership/pool.js';
 import { isHolding, phaseOf } from '../../membership/release-tags.js';
@@ -29,7 +36,10 @@ export type Route = Address | 'unavailable' | undefined;
 
 export interface ReleaseRouterDeps {
   readonly members: () => readonly PoolMember[];
-  readonly inForce: () => Pick<ConvergeState, 'services'> & Partial<Pick<ConvergeState, 'ports'>>;
+  readonly inForce: () => Pick<ConvergeState, 'services'> &
+    Partial<Pick<ConvergeState, 'ports' | 'manifest'>>;
+  /** A load balancer already runs with it before it is in force. Default: none. */
+  readonly offered?: () => Manifest | undefined;
   /** For each local proxy, which holds calls by itself. Default: none. */
   readonly proxyAsks?: () => readonly AskLevels[];
 }
@@ -94,21 +104,35 @@ export class ReleaseRouter {
 
   /** Resolves when the request can continue. Abort `wait` when its client is gone. */
   async route(request: RouteRequest, wait: AbortController): Promise<Route> {
-    const { service, port, path } = request;
-    const { ports = {} } = this.#deps.inForce();
-    if (!Object.hasOwn(ports, service) || !ports[service]?.includes(port)) return undefined;
+    const { service, port, path, holdMs } = request;
+    const target = this.#targetOf(request);
+    if (target === undefined) return undefined;
     const hold = this.#holds.get(service);
     if (hold && (path === '' || phaseOf(hold.instance.tags, service) === 'restarting'))
-      return this.#hold(request, hold, wait);
+      return this.#hold(request, target, hold, wait);
+    // The hold has ended, but the load balancer hasn't followed yet. So it may still have the instance's former port.
+    const [only, ...others] = !hold && holdMs > 0 ? servingMembers(this.#members, service) : [];
+    if (only && others.length === 0 && target.isMainPort)
+      return { host: only.host, port: portIn(target, only) };
     if (path === '') return undefined;
     const pool = `${service} ${port}`;
-    const sources = this.#sources.get(pool) ?? assetSources(this.#members, service, port);
+    const sources = this.#sources.get(pool) ?? assetSources(this.#members, target);
     this.#sources.set(pool, sources);
     return this.#finder.find(request, sources);
   }
 
-  async #hold(request: RouteRequest, hold: Hold, wait: AbortController): Promise<Route> {
-    const { service, port, holdMs, mostHeld } = request;
+  /** Undefined: no load balancer on this node has such a pool. */
+  #targetOf({ service, port }: RouteRequest): PoolTarget | undefined {
+    const { ports = {}, manifest } = this.#deps.inForce();
+    const isMainPort = [manifest, this.#deps.offered?.()].some((one) =>
+      one?.services.some(({ mainPorts }) => mainPorts?.[service] === port),
+    );
+    const isUsed = isMainPort || (Object.hasOwn(ports, service) && ports[service]?.includes(port));
+    return isUsed ? { service, port, isMainPort } : undefined;
+  }
+
+  async #hold(request: RouteRequest, target: PoolTarget, hold: Hold, wait: AbortController): Promise<Route> {
+    const { service, holdMs, mostHeld } = request;
     const leftMs = hold.since + holdMs - clock.elapsed();
     if (leftMs > 0 && this.#held < mostHeld) {
       this.#held += 1;
@@ -118,7 +142,8 @@ export class ReleaseRouter {
       this.#held -= 1;
     }
     // The load balancer's own checks may still count the instance as down, so it is named.
-    const { host } = servingMembers(this.#members, service)[0] ?? hold.instance;
+    const instance = servingMembers(this.#members, service)[0] ?? hold.instance;
+    const [host, port] = [instance.host, portIn(target, instance)];
     if (wait.signal.aborted) return { host, port };
     // An announcement that never ends must not cut off an instance that works.
     const { healthy } = await probeHealth({ url: `tcp://${formatAddress({ host, port })}`, timeoutMs: 1000 });

@@ -6,6 +6,7 @@ import {
   type ListeningPort,
   type Manifest,
   type ManifestService,
+  mainPortIn,
   type PoolMemory,
   privateSources,
   withPrivateSources,
@@ -46,6 +47,8 @@ export async function renderManifest(
     readonly proxiesOn: ProxiesOn;
     /** The cluster's CA for services, as PEM. Default: unknown. */
     readonly clusterCa?: string;
+    /** A service's main port in the manifest in force. Default: unknown. */
+    readonly portInForce?: (service: string) => number | undefined;
     /** The certificates and challenges of a service; default none. Throws StepFailed. */
     readonly suppliedOf?: (service: ManifestService) => Promise<SuppliedCredentials | undefined>;
   },
@@ -62,7 +65,7 @@ export async function renderManifest(
       const open = withProxies(service, facts, options.supervisor, options.clusterCa);
       // A container's ports follow from its rendered steps, and the rules must be among the steps of the digest.
       const ports = service.publicPorts && (await render(open)).ports;
-      services.push(await render(withFirewall(open, facts, ports)));
+      services.push(await render(withFirewall(open, facts, ports, options.portInForce?.(service.name))));
       await mkdir(directory, { recursive: true, mode: 0o700 });
     } catch (thrown) {
       throw StepFailed.of(service.name, thrown instanceof RenderError ? thrown.step : 'render', thrown);
@@ -89,11 +92,15 @@ function withProxies(
   return whole;
 }
 
-/** The rules come first, so that the port is never open. Throws StepError on a host that can't enforce them. */
+/**
+ * The rules come first, so that the port is never open. The old version then still listens on `formerPort`, which stays
+ * closed like the main port. Throws StepError on a host that can't enforce them.
+ */
 function withFirewall(
   service: ManifestService,
   { facts, members, enrolled, node }: TemplateFacts,
   ports: readonly ListeningPort[] = [],
+  formerPort?: number,
 ): ManifestService {
   const { name, firewall, publicPorts = [], steps } = service;
   const internal = exposedPorts(kindOfService(service), ports).filter((port) => !publicPorts.includes(port));
@@ -104,10 +111,15 @@ function withFirewall(
       admittedAddresses(who, members.map(templateMember), enrolled),
       privateSources(enrolled, node.name),
     );
-  const groups: ClosedPorts[] = firewall ? [{ ports: firewall.ports, addresses: admitted(firewall) }] : [];
+  const main = mainPortIn(service.params);
+  const withFormer = (closed: readonly number[]): readonly number[] =>
+    formerPort && main && closed.includes(main) ? [...new Set([...closed, formerPort])] : closed;
+  const groups: ClosedPorts[] = firewall
+    ? [{ ports: withFormer(firewall.ports), addresses: admitted(firewall) }]
+    : [];
   if (internal.length > 0)
     groups.push({
-      ports: internal,
+      ports: publicPorts.includes(formerPort ?? 0) ? internal : withFormer(internal),
       addresses: admitted({ nodes: ['all'], services: [] }),
       admitsContainers: true,
     });

@@ -11,6 +11,7 @@ import {
   type LogSource,
   type ManifestService,
   type MetricSource,
+  mainPortIn,
   orderVariables,
   type ProcessDefinition,
   parseDuration,
@@ -130,10 +131,14 @@ export async function renderService(
   const replaces = await attributed('replaces', () => renderReplaced(service.replaces, renderer));
   const actions = await attributed('actions', () => renderActions(service.actions ?? [], renderer));
   const proxies = localProxies(service);
+  const port = mainPortIn(service.params);
   return {
     ...parts,
     // Not in the digest: another name at a load balancer is no change of this service.
     ...(parts.health && service.forwarded && { health: { ...parts.health, forwarded: service.forwarded } }),
+    ...(port && { port }),
+    ...(drain?.surge &&
+      drain.surge.replaces === port && { drain: { ...drain, surge: { ...drain.surge, isMainPort: true } } }),
     ...(proxies.length === 0 ? {} : { localProxies: proxies }),
     ...(actions.length === 0 ? {} : { actions }),
     ...(ports === undefined ? {} : { ports }),

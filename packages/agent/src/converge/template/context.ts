@@ -1,6 +1,7 @@
 import { userInfo } from 'node:os';
 import type {
   Locality,
+  MainPorts,
   ManifestService,
   MemberView,
   NodeSelector,
@@ -10,6 +11,7 @@ import type {
 import {
   drainingOfTags,
   localityOf,
+  mainPortsOf,
   parseAddress,
   poolMemory,
   servicesOfTags,
@@ -52,6 +54,7 @@ export interface TemplateContext extends Readonly<Record<string, unknown>> {
   readonly [poolMemory]: PoolMemory;
   /** Hidden from templates. */
   readonly [localityOf]?: () => Locality;
+  readonly [mainPortsOf]?: MainPorts | undefined;
   readonly [digestOf]: DigestOf;
   readonly [outerWaitOf]: () => number | undefined;
   readonly [usedAsks]: AskLevels;
@@ -123,7 +126,8 @@ export function templateContext(
         return address === '' ? undefined : { address, asks };
       },
       get poolVariants() {
-        variants ??= poolVariants(params, members, params['preferSite'] ? ownLocality() : undefined);
+        const preferred = params['preferSite'] ? ownLocality() : undefined;
+        variants ??= poolVariants(params, members, preferred, service.mainPorts);
         return variants;
       },
     },
@@ -131,6 +135,7 @@ export function templateContext(
     agentUser: userName(),
     [poolMemory]: options.pools,
     [localityOf]: ownLocality,
+    [mainPortsOf]: service.mainPorts,
     [usedAsks]: used,
     [outerWaitOf]: () => (isChecked ? drainWaitMs : undefined),
     [digestOf]: service.secrets === undefined ? sha256 : (options.keyedDigest ?? sha256),

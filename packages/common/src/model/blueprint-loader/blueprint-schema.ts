@@ -77,7 +77,12 @@ const replaced: JsonSchema = {
 
 const follows: JsonSchema = {
   type: 'object',
-  properties: { files: text, hosts: text, notify: { type: 'string', enum: ['reload', 'restart'] } },
+  properties: {
+    files: text,
+    hosts: text,
+    ports: { type: 'boolean' },
+    notify: { type: 'string', enum: ['reload', 'restart'] },
+  },
   additionalProperties: false,
 };
 

@@ -219,6 +219,8 @@ export interface FollowDefinition {
   readonly files?: string;
   /** Template for host names whose addresses the program looks up, one per line. */
   readonly hosts?: string;
+  /** Its templates use each member's `port`, so its pools can follow a service to another main port. Default false. */
+  readonly ports?: boolean;
   /** Default `reload`. */
   readonly notify?: 'reload' | 'restart';
 }

@@ -35,6 +35,7 @@ import { joinedTextsAmong } from '../references/joined-texts.js';
 import { signingKeyReferences } from '../references/key-references.js';
 import { isBridged, proxyTarget } from '../references/local-proxy.js';
 import { parameterMistakes } from '../references/parameters.js';
+import { pooledMainPorts } from '../references/pools.js';
 import { proxyTls } from '../references/proxy-tls.js';
 import { speaksHttp } from '../references/speaks-http.js';
 import { healthHeaders, proxiedSites } from '../routing/forwarding.js';
@@ -109,6 +110,7 @@ export function compileManifest(sources: ManifestSources, known: ServiceEntries 
     const images = Object.hasOwn(sources.images ?? {}, name) ? sources.images?.[name] : undefined;
     const tasks = [...awaitedTasks(service, blueprint, sources), ...compileTasks(service, blueprint, images)];
     const firewall = firewallOf(name, spec, blueprints);
+    const mainPorts = blueprint.follows?.ports && pooledMainPorts(name, spec, blueprints);
     // Without a path, the check only connects, and the manifest needn't change with the names.
     const forwarded =
       blueprint.health?.host === undefined || params['healthPath'] === '' ? [] : forwardedTo(name);
@@ -123,6 +125,7 @@ export function compileManifest(sources: ManifestSources, known: ServiceEntries 
       ...(images === undefined ? {} : { images }),
       ...(tunnels.length > 0 && { tunnels }),
       ...(firewall && { firewall }),
+      ...(mainPorts && { mainPorts }),
       ...(service.publicPorts && { publicPorts: service.publicPorts }),
       ...compileLogPolicy(name, service, secrets, problems),
       ...(forwarded.length > 0 && { forwarded }),

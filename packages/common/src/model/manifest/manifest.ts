@@ -172,6 +172,8 @@ export interface ManifestService {
   readonly publishes?: string;
   /** Nodes that run load balancers for this service; absent if its templates don't use `proxies`. */
   readonly proxies?: readonly NodeSelector[];
+  /** See `FollowDefinition.ports`. Absent: all of its pools keep their ports. */
+  readonly mainPorts?: Readonly<Record<string, number>>;
   /** Absent: any host can connect to it. */
   readonly firewall?: ManifestFirewall;
   /** Only nodes can connect to its other ports. Absent: any host can. */

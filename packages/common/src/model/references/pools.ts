@@ -5,6 +5,7 @@ import { parameterPlaces } from '../blueprint/schema-places.js';
 import { mainPort, withBackendPort } from '../manifest/backend-ports.js';
 import { resolveEachLayer } from '../manifest/resolve-params.js';
 import type { Params, Spec } from '../spec/spec.js';
+import type { MainPorts } from '../template/member-ports.js';
 import { callsOf } from './calls.js';
 
 /** The nodes of a service as backends of a load balancer. */
@@ -52,6 +53,21 @@ export function knownPoolsOf(spec: Pick<Spec, 'services'>, blueprints: Blueprint
   const pools = knownPools.get(spec.services) ?? poolsOf(spec, blueprints);
   knownPools.set(spec.services, pools);
   return pools;
+}
+
+/** The ports of a load balancer's pools that are the main ports of their services. Undefined: none is. */
+export function pooledMainPorts(
+  balancer: string,
+  spec: Pick<Spec, 'services'>,
+  blueprints: BlueprintSet,
+): MainPorts | undefined {
+  const pools = knownPoolsOf(spec, blueprints).filter(
+    (pool) =>
+      pool.balancer === balancer && !pool.isCall && pool.port === mainPort(spec, pool.service, blueprints),
+  );
+  return pools.length === 0
+    ? undefined
+    : Object.fromEntries(pools.map(({ service, port }) => [service, port]));
 }
 
 /** Warnings about pools with a port that no parameter of their service has. */

@@ -1,4 +1,5 @@
 import type { FilterImplOptions } from 'liquidjs';
+import { type MainPorts, mainPortsOf, poolTarget, withOwnPorts } from './member-ports.js';
 import { type Locality, localityOf, preferSite } from './prefer-site.js';
 import { type PoolMemory, poolMemory, servingMembers, type TemplateMember } from './serving.js';
 import { withSurges } from './surge.js';
@@ -6,6 +7,7 @@ import { withSurges } from './surge.js';
 interface FilterContext {
   readonly members?: unknown;
   readonly [poolMemory]?: PoolMemory;
+  readonly [mainPortsOf]?: MainPorts | undefined;
   readonly [localityOf]?: () => Locality;
 }
 
@@ -14,7 +16,8 @@ interface FilterContext {
  * replaced by the last non-empty one. Lists that a template has filtered can become empty.
  *
  * `members | serving: "gateway", 8080` also names the port that requests go to. So a node whose agent is
- * offline stays a member while this port accepts connections.
+ * offline stays a member while this port accepts connections. If it is the service's main port, a member that listens on
+ * another one has that as its `port`.
  *
  * `members | serving: "gateway", 8080, true` also applies `preferSite`.
  */
@@ -28,14 +31,16 @@ export const servingFilter: FilterImplOptions = function (
     throw new Error('serving: expected a list of members and a service\'s name: members | serving: "web"');
   }
   this.context.memoryLimit.use(members.length);
-  const instances = port === undefined ? members : withSurges(members, service, Number(port));
-  const pool = servingMembers(instances, service);
   const context = this.context.environments as FilterContext;
+  const target = port === undefined ? undefined : poolTarget(service, Number(port), context[mainPortsOf]);
+  const pool = servingMembers(target ? withSurges(members, target) : members, service);
   const memory = context[poolMemory];
   if (port !== undefined) memory?.usesPort(service, portOf(port));
   const kept = members === context.members && memory ? remembered(pool, service, memory) : pool;
+  // A service's pools share their memory, but not their port.
+  const placed = target ? withOwnPorts(kept, target) : kept;
   const locality = prefersSite === true ? context[localityOf]?.() : undefined;
-  return locality ? preferSite(kept, service, locality) : kept;
+  return locality ? preferSite(placed, service, locality) : placed;
 };
 
 function remembered(

@@ -7,7 +7,7 @@ export type ServingHealth = 'healthy' | 'unhealthy' | 'unknown';
 export interface TemplateMember extends MemberView {
   /** The host part of the gossip address. */
   readonly host: string;
-  /** Only for a temporary second copy of a service: its port, instead of the pool's. */
+  /** Its own port, instead of the pool's: it is a temporary second copy, or the service is changing its port. */
   readonly port?: number;
   readonly site: string;
   /** Services that run there, except those for which it only votes. */

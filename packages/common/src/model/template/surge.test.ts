@@ -1,4 +1,5 @@
 import t from 'tap';
+import { poolTarget } from './member-ports.js';
 import { servingMembers, type TemplateMember } from './serving.js';
 import { backendId, surgeTag, withSurges } from './surge.js';
 
@@ -11,7 +12,9 @@ const tags = surgeTag(
 
 function pool(state: Partial<TemplateMember>, port = 8080): string[] {
   const member = { host: '10.0.0.1', tags, services: { shop: 'healthy' }, draining: [], ...state };
-  return servingMembers(withSurges([member as TemplateMember], 'shop', port), 'shop').map(backendId);
+  return servingMembers(withSurges([member as TemplateMember], poolTarget('shop', port)), 'shop').map(
+    backendId,
+  );
 }
 
 t.test('a second copy only serves while its instance drains', async (t) => {

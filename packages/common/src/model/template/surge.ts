@@ -1,3 +1,4 @@
+import { type PoolTarget, portIn } from './member-ports.js';
 import { digestOfNames } from './service-tags.js';
 import type { TemplateMember } from './serving.js';
 
@@ -23,13 +24,13 @@ export const hasSurge = ({ tags }: TemplateMember): boolean => 'srg' in tags;
 /** Adds a member with its own `port` for each copy. A copy serves while its instance drains, and drains afterwards. */
 export function withSurges(
   members: readonly TemplateMember[],
-  service: string,
-  port: number,
+  target: PoolTarget,
 ): readonly TemplateMember[] {
+  const { service } = target;
   return members.flatMap((member) => {
     const entries = member.tags['srg']?.split(',');
     if (entries === undefined || member.port !== undefined) return member;
-    const key = keyOf(service, port);
+    const key = keyOf(service, portIn(target, member));
     const own = Number(entries.find((entry) => entry.startsWith(key))?.slice(key.length));
     if (!Number.isInteger(own) || own < 1 || own > 65_535) return member;
     const draining = member.draining.includes(service) ? [] : [service];

@@ -76,7 +76,7 @@ export class NodeQuestions {
     );
     const asked = [...logs].flatMap(([log, pools]) => {
       const sender = pools[0]?.balancer ?? '';
-      const ports = [...new Set(pools.map(({ port }) => port))];
+      const ports = topology.memberPorts(pools);
       const backends = periods.flatMap((period) =>
         ports.flatMap((port) => this.#backend(period.node, port).map((backend) => ({ ...period, backend }))),
       );

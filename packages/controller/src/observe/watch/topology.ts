@@ -9,6 +9,7 @@ import {
   getOrAdd,
   isBalancer,
   isCall,
+  mainPort,
   type Pool,
   type ProxiedSite,
   poolsOf,
@@ -30,11 +31,14 @@ export interface Caller {
 export class Topology {
   readonly content: Pick<RevisionContent, 'spec' | 'blueprints'>;
   readonly pools: readonly Pool[];
+  readonly #former: Topology['content'] | undefined;
   #balancers: readonly BalancerParams[] | undefined;
   #calls: readonly Call[] | undefined;
   #users: Map<string, string[]> | undefined;
 
-  constructor(content: Pick<RevisionContent, 'spec' | 'blueprints'>) {
+  /** `former`: the revision that a rollout replaces with this one. */
+  constructor(content: Topology['content'], former?: Topology['content']) {
+    this.#former = former;
     this.content = content;
     this.pools = poolsOf(content.spec, content.blueprints);
   }
@@ -48,6 +52,17 @@ export class Topology {
   /** The pools through which a service gets HTTP requests. */
   httpPools(service: string): Pool[] {
     return this.pools.filter((pool) => pool.service === service && pool.protocol !== 'tcp');
+  }
+
+  /** The ports on which members of these pools of one service get requests. Some may still have its former main port. */
+  memberPorts(pools: readonly Pool[]): number[] {
+    const ports = pools.flatMap(({ service, port }) => {
+      const [before, after] = [this.#former, this.content].map(
+        (one) => one && mainPort(one.spec, service, one.blueprints),
+      );
+      return port === after && before !== undefined ? [port, before] : port;
+    });
+    return [...new Set(ports)];
   }
 
   /** The calls that reach a service through local proxies. */

@@ -134,7 +134,8 @@ export class Watcher {
     if (replaced !== undefined) replaced.until = state.endedAt ?? now();
     const known = this.#watches.get(revision);
     if (known !== undefined) return known;
-    const [topology, old] = [new Topology(await manifests.content(revision)), await this.#topology(from)];
+    const old = await this.#topology(from);
+    const topology = new Topology(await manifests.content(revision), old?.content);
     const changed = touchedServices(
       nodes.places().map((place) => [manifests.at(place, from), manifests.at(place, revision)] as const),
       (name) => state.services.includes(name),
