@@ -244,7 +244,7 @@ async function underLoad(t: Test, apiPorts: number[], work: () => Promise<unknow
   t.same((await stranger.stop()).bodies, {}, 'the firewall covers both ports');
 }
 
-const rolloutIs = (status: string) =>
+const rolloutIs = (status: RolloutView['status']) =>
   lab.waitFor(
     async () => {
       const { stdout } = await cluster.shoal(['rollout', 'show', '--json'], { check: false });
@@ -287,7 +287,7 @@ t.test('its ports are rolled back without a failed request', async (t) => {
   );
   await underLoad(t, [8101, 8102], async () => {
     await cluster.shoal(['rollout', 'abort'], { check: false, timeoutMs: 240_000 });
-    await rolloutIs('undone');
+    await rolloutIs('aborted');
   });
   await allAnswer('api', 'lb1:8101,web:8101');
 });
