@@ -8,12 +8,12 @@ import { until } from '@shoal/common/testing/until';
 import { childrenOf } from '../shared/processes.js';
 
 const proxy = new URL('../../../packages/agent/dist/converge/proxy/', import.meta.url);
-const { callsConfig } = (await import(
+const { callsConfig, poolsFile } = (await import(
   `${proxy}calls-config.js`
 )) as typeof import('../../packages/agent/src/converge/proxy/calls-config.js');
-const { callMembersFile } = (await import(
-  `${proxy}follow-members.js`
-)) as typeof import('../../packages/agent/src/converge/proxy/follow-members.js');
+const { membersFile } = (await import(
+  `${proxy}members-file.js`
+)) as typeof import('../../packages/agent/src/converge/proxy/members-file.js');
 
 const network = `127.98.${process.pid % 250}`;
 const instances = [1, 2].map((at) => ({ host: `${network}.${at}`, port: 18_080, isBackup: false }));
@@ -51,10 +51,13 @@ export function shoalProxy(count: number): Definition {
     return { name, service: name, host: nextHost(), port: 18_080, places: 4 };
   });
   const { files } = callsConfig(links, `${nextHost()}:${proxyPort}`, '.');
-  const members = callMembersFile(
-    links.map(({ name }) => ({ pool: name, heldUntil: 0, servers: instances })),
-  );
-  return { files: { ...files, members }, command: haproxy, url: `http://${links[0]?.host}:${proxyPort}/` };
+  const members = instances.map((one) => ({ ...one, words: [] }));
+  const pools = membersFile(links.map(({ name }) => ({ name, members })));
+  return {
+    files: { ...files, [poolsFile]: pools },
+    command: haproxy,
+    url: `http://${links[0]?.host}:${proxyPort}/`,
+  };
 }
 
 /** What an operator would write for one HTTP service, with the same fields in its log, and the same room for headers. */

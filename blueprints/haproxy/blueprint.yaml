@@ -188,25 +188,33 @@ variables:
   unansweredScript: "{{ directory }}/shoal-unanswered.lua"
   grpcStatusScript: "{{ directory }}/shoal-grpc-status.lua"
   tooLargeScript: "{{ directory }}/shoal-too-large.lua"
-  # The members of all pools, a line each: "POOL SERVER-PREFIX ADDRESS PORT WEIGHT".
-  pool: |-
-    {% assign all = releasedServices | split: " " -%}
-    {% for name in all -%}
-    shoal.releases {{ name }}_ 127.0.0.1 1 {{ service.releases.asks[name] | default: 0 | plus: 1 }}
-    {% endfor -%}
+  membersScript: "{{ directory }}/shoal-members.lua"
+  # haproxy reads this file while it runs, so it is inside its chroot.
+  poolsFile: "{% if supervisor == 'systemd' %}/var/lib/haproxy{% else %}{{ service.directory }}{% endif %}/shoal-pools"
+  # The members of all pools, as members.lua reads them. A release ends last, when the pools are ready for that.
+  pools: |-
     {% for target in params.compiled.targets -%}
     #include fragments/tiers.liquid service="target.service" port="target.port" sticky="params.sticky" primaryOnly="false"
-    {%- for tier in tiers %}{% for member in tierMembers[forloop.index0] -%}
-    {{ target.pool }} {{ tier }}s {{ member.host }} {{ member.port | default: target.port }} 1
+    {%- for tier in tiers -%}
+    [{{ target.pool }}/{{ tier }}s]
+    {% for member in tierMembers[forloop.index0] -%}
+    {{ member.host }} {{ member.port | default: target.port }}
     {% endfor %}{% endfor -%}
     {% endfor -%}
     {% for group in params.compiled.pools -%}
     {% assign backend = params.backends[group.backend] -%}
     {% unless backend.service %}{% continue %}{% endunless -%}
     #include fragments/tiers.liquid service="backend.service" port="backend.port" sticky="backend.sticky" primaryOnly="backend.primaryOnly"
-    {%- for tier in tiers %}{% for member in tierMembers[forloop.index0] -%}
-    {{ group.name }} {{ tier }}{{ backend.service }}_{{ backend.port }}_ {{ member.host }} {{ member.port | default: backend.port }} {{ backend.weights[member.name] | default: 1 }}
+    {%- for tier in tiers -%}
+    [{{ group.name }}/{{ tier }}{{ backend.service }}_{{ backend.port }}_]{% if group.tcp and backend.primaryOnly %} await-check{% endif %}
+    {% for member in tierMembers[forloop.index0] -%}
+    {{ member.host }} {{ member.port | default: backend.port }} weight={{ backend.weights[member.name] | default: 1 }}
     {% endfor %}{% endfor -%}
+    {% endfor -%}
+    {% assign all = releasedServices | split: " " -%}
+    {% for name in all -%}
+    [shoal.releases/{{ name }}_]
+    127.0.0.1 2 weight={{ service.releases.asks[name] | default: 0 | plus: 1 }}
     {% endfor -%}
   # Places for each pool of `backends`, by the nodes that run its service.
   groupPlaces: >-
@@ -324,26 +332,20 @@ steps:
   - { id: unanswered, type: file, path: "{{ unansweredScript }}", template: unanswered.lua, notify: reload }
   - { id: grpc-status, type: file, path: "{{ grpcStatusScript }}", template: grpc-status.lua, notify: reload }
   - { id: too-large, type: file, path: "{{ tooLargeScript }}", template: too-large.lua, notify: reload }
-  - id: tell-script
-    type: file
-    path: "{{ service.directory }}/tell-members.sh"
-    mode: "0755"
-    template: tell-members.sh.liquid
-  # The running process learns its members here. It comes before the file that holds them for the next start: what is undone
-  # is undone in reverse, and then this tells the process what is in the file again.
+  - { id: members-script, type: file, path: "{{ membersScript }}", template: members.lua, notify: reload }
+  - { id: pools, type: file, path: "{{ poolsFile }}", mode: "0644", content: "{{ pools }}" }
+  # The process reads that file every second, also after a rollback. This step makes it read at once, and shows that it has.
+  # A process that doesn't run will start with the members in its configuration.
   - id: tell
     type: exec
-    command: [sh, "{{ service.directory }}/tell-members.sh", tell, "{{ socket }}"]
-    check: [sh, "{{ service.directory }}/tell-members.sh", check, "{{ socket }}"]
-    undo:
-      [
-        sh,
-        "{{ service.directory }}/tell-members.sh",
-        restore,
-        "{{ socket }}",
-        "{{ directory }}/shoal-members.cfg",
-      ]
-    environment: { MEMBERS: "{{ pool }}" }
+    command: [sh, -c, 'echo "@1 shoal members read" | socat -t 20 - "UNIX-CONNECT:$0"', "{{ socket }}"]
+    check:
+      - sh
+      - -c
+      - |
+        [ -S "$0" ] || exit 0
+        command -v socat > /dev/null && ! echo "@1 shoal members" | socat -t 5 - "UNIX-CONNECT:$0" 2> /dev/null | grep ^outdated
+      - "{{ socket }}"
     timeout: 30s
   - id: certificates-script
     type: file
@@ -351,7 +353,7 @@ steps:
     mode: "0755"
     template: tell-certificates.sh.liquid
     when: &linking linked != ''
-  # Like `tell`: before the file that its undo reads.
+  # Before the file that its undo reads, because steps are undone in reverse.
   - id: tell-certificates
     type: exec
     command: [sh, &script "{{ service.directory }}/tell-certificates.sh", tell, "{{ socket }}", "{{ links }}"]
@@ -411,6 +413,8 @@ steps:
       - "{{ files.unanswered.staged | default: '' }}"
       - "{{ grpcStatusScript }}"
       - "{{ files['grpc-status'].staged | default: '' }}"
+      - "{{ membersScript }}"
+      - "{{ files['members-script'].staged | default: '' }}"
       - "{{ tooLargeScript }}"
       - "{{ files['too-large'].staged | default: '' }}"
     when: *linking
@@ -516,7 +520,7 @@ metrics:
       {%- else %}no-maint{% endif %}
   - type: haproxy
     url: "http://{{ host }}:{{ params.adminPort }}/servers;csv;no-maint"
-    when: members.size <= 32 and pool.size < 20000
+    when: members.size <= 32 and pools.size < 12000
 
 logs:
   - source: access

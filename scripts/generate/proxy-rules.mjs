@@ -32,6 +32,9 @@ export const grpcStatusRules: string = ${JSON.stringify(withoutNotes('fragments/
 
 /** The program that those need. */
 export const grpcStatusProgram: string = ${JSON.stringify(source('templates/grpc-status.lua'))};
+
+/** The program that makes HAProxy follow its members. */
+export const membersProgram: string = ${JSON.stringify(source('templates/members.lua'))};
 `;
 
 if (!process.argv.includes('--check')) {

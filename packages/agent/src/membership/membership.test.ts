@@ -1,6 +1,7 @@
 import { createServer } from 'node:net';
 import { isDeepStrictEqual } from 'node:util';
 import {
+  announcedPort,
   createLogger,
   drainingOfTags,
   gossipKeyFingerprint,
@@ -358,6 +359,35 @@ t.test('members that are reported together cost one look at the pool, not one ea
   await membership.start([seed], []);
   await until('all are reported', () => looksBetween.length >= others.length);
   t.ok(looksBetween.slice(1).includes(0), `looks between the reports: ${looksBetween}`);
+});
+
+t.test('others see the ports of any number of services, also over a restart', async (t) => {
+  const dirs = t.testdir({ a: {}, b: {} });
+  const a = node(t, 'a', '127.50.4.83', `${dirs}/a`);
+  const b = node(t, 'b', '127.50.4.84', `${dirs}/b`);
+  const portAt = (seer: Node, service: string) =>
+    announcedPort(seer.membership.pool.nodes().find(({ name }) => name === 'a')?.tags ?? {}, service);
+  const publish = async (services: NodeFacts['services'], port: number) => {
+    a.facts = { ...facts, services, ports: new Map(services.map(({ name }, at) => [name, port + at])) };
+    a.membership.factsChanged();
+    await until('the ports to be known', () =>
+      services.every(({ name }, at) => portAt(b, name) === port + at),
+    );
+  };
+  await a.membership.start([], []);
+  await b.membership.start(['127.50.4.83:9896'], []);
+  await publish(manyServices.slice(0, 1), 8000);
+  const seen = new Set<number | undefined>();
+  b.onChange = () => void seen.add(portAt(b, longName(0)));
+  await publish(manyServices.slice(0, 3), 8000);
+  await publish(manyServices, 8000);
+  await publish(manyServices, 9000);
+  t.same([...seen], [8000, 9000], 'a port stays while a new list is on its way');
+
+  await b.membership.stop();
+  const restarted = node(t, 'b', '127.50.4.84', `${dirs}/b`);
+  await restarted.membership.pool.load();
+  t.equal(portAt(restarted, longName(199)), 9199);
 });
 
 t.test('others see the health and the drains of 200 services with long names', async (t) => {

@@ -114,7 +114,7 @@ t.test('a rolled back change of the caller leaves its link', async (t) => {
   t.match(await apply({ shop: shop(call('secure'), 'process.exit(1)') }, false), /rolled back/);
   services['shop'] = shop(call('api'));
   await answers('b');
-  t.match(await shell(box, 'cat /etc/shoal-proxy/shoal-proxy-shop.calls/members'), /^api [^\n]*$/);
+  t.match(await shell(box, 'cat /etc/shoal-proxy/shoal-proxy-shop.calls/pools'), /^\[api\/s][^[]*$/);
 });
 
 t.test("it verifies an instance with the cluster's CA", async (t) => {

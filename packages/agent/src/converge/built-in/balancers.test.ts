@@ -105,10 +105,7 @@ for (const balancer of balancers) {
     t.match(of('members'), 'server s1 10.0.0.1:18400');
     const order = differences.map(({ step }) => step);
     t.ok(order.indexOf('unit-file') < order.indexOf('package'), 'the package starts the service at once');
-    t.ok(
-      order.indexOf('tell') < order.indexOf('members'),
-      'undone last, by then the former members are in the file',
-    );
+    t.match(of('pools'), '/var/lib/haproxy/shoal-pools', 'inside the chroot');
   });
 }
 

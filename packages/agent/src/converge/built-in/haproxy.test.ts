@@ -1,4 +1,4 @@
-import { spawnSync } from 'node:child_process';
+import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { appendFileSync, readFileSync, writeFileSync } from 'node:fs';
 import { connect } from 'node:net';
@@ -96,10 +96,11 @@ t.test('members that the running process was told of are untold with what is und
   const change = manifest('haproxy', 2, base);
   const failed = await host.converge({ ...change, services: [...change.services, toy] });
   t.match(failed.failure, { service: 'toy', undone: true });
-  const told = host.events.filter(({ step, kind }) => step === 'tell' && kind === 'output');
-  t.match(told.map(({ text }) => text).join('\n'), /gateway_18400\/s2 state maint/);
-  t.ok(host.kinds().includes('tell:undone'));
-  t.same(await answering(url), names, 'both are in again');
+  await until('one to have left', () =>
+    host.output.some((line) => /gateway_18400\/s2 is going DOWN/.test(line)),
+  );
+  t.ok(host.kinds().includes('pools:undone'));
+  await until('both to be in again', async () => (await answering(url)).join() === names.join());
   t.equal(readFileSync(join(host.dataDir, 'services/lb/haproxy.cfg'), 'utf8'), config, 'without a reload');
 });
 
@@ -110,11 +111,9 @@ t.test('the only member serves until its successor does', { skip }, async (t) =>
   host.members = [member('lb', own), serving('two', next)];
   host.events.length = 0;
   await host.converge(manifest('haproxy', 2, { ...base, holdTimeout: '30s' }));
-  const told = host.events.filter(({ step, kind }) => step === 'tell' && kind === 'output');
-  t.match(
-    told.map(({ text }) => text).join(),
-    /gateway_18400\/s2 state ready.*gateway_18400\/s1 state maint/s,
-  );
+  await until('the first to have left', () => /gateway_18400\/s1 is going DOWN/.test(host.output.join()));
+  t.match(host.output.join(), /gateway_18400\/s2 is UP.*gateway_18400\/s1 is going DOWN/s);
+  t.notMatch(host.output.join(), /gateway_18400\S* has no server available/);
   t.same(await answering(url), [`${next}:18400`]);
 });
 
@@ -128,7 +127,10 @@ t.test('members change while the process from before a reload still has a client
     idle.write('GET / HTTP/1.1\r\nHost: lb\r\n\r\n');
     return String(await once(idle, 'data'));
   };
+  const command = async (line: string): Promise<string> =>
+    (await connect(join(host.dataDir, 'services/lb/master.sock')).end(`${line}\n`).toArray()).join('');
   await request();
+  const pid = /^Pid: (\d+)/m.exec(await command('@1 show info'))?.[1];
   await host.converge(manifest('haproxy', 2, { ...base, readTimeout: '41s' }));
 
   host.members = [member('lb', own), serving('two', next)];
@@ -137,7 +139,36 @@ t.test('members change while the process from before a reload still has a client
   t.same(await answering(url), [`${next}:18400`], 'with a revision');
   await setMembers(host, [serving('one', first)], own);
   t.same(await answering(url), [`${first}:18400`], 'and without one');
-  t.match(await request(), /^HTTP\/1.1 200.*^connection: close/ims, 'the old process was still there');
+  await setMembers(host, [serving('two', next)], own);
+  await until('the old process to follow', async () => /^current/.test(await command(`@!${pid} shoal members`)));
+  t.match(
+    await request(),
+    new RegExp(`^HTTP/1.1 200.*^connection: close.*${next}`, 'ims'),
+    'it was still there, and has the new member',
+  );
+});
+
+t.test('it follows its file, and restarts with its members, without the agent', { skip }, async (t) => {
+  const [own, first, next] = ['127.41.18.9', '127.41.18.1', '127.41.18.2'];
+  await backends(t, [first, next]);
+  const { host, url } = await balance(t, own, [serving('one', first)]);
+  await setMembers(host, [serving('two', next)], own);
+  const directory = join(host.dataDir, 'services/lb');
+  await host.converger.stop();
+  await t.rejects(ask(url), { code: 'ECONNREFUSED' });
+  const haproxy = spawn('haproxy', ['-db', '-f', 'haproxy.cfg', '-f', 'shoal-members.cfg'], {
+    cwd: directory,
+    stdio: 'ignore',
+  });
+  t.teardown(() => haproxy.kill());
+  await until('the new process', () => ask(url), { retryErrors: true });
+  t.same(await answering(url), [`${next}:18400`]);
+
+  writeFileSync(
+    join(directory, 'shoal-pools'),
+    `nonsense\n[gone/s]\n${next} 1\n[gateway_18400/s]\n${first} 18400\n${next} 184`,
+  );
+  await until('only whole lines to count', async () => (await answering(url)).join() === `${first}:18400`);
 });
 
 t.test('more members than there are places for are taken in by a reload', { skip }, async (t) => {

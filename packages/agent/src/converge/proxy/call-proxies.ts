@@ -59,6 +59,7 @@ export class CallProxies {
   /** The pools that each proxy has confirmed. */
   readonly #followed = new WeakMap<CallProxy, CallPools>();
   #checking: Promise<void> | undefined;
+  #starting: Promise<unknown> | undefined;
   #isStarted = false;
 
   constructor(deps: CallProxiesDeps) {
@@ -80,11 +81,13 @@ export class CallProxies {
   start(): void {
     this.#isStarted = true;
     this.factsChanged();
+    // Another version of the agent may have left other files, and the proxy reads its members from those until a reload.
+    this.#starting = Promise.all([...this.#proxies].map((entry) => this.#check(...entry)));
     this.#keepChecking();
   }
 
   async ended(): Promise<void> {
-    await this.#checking;
+    await Promise.all([this.#starting, this.#checking]);
     await this.#saving.idle();
   }
 
@@ -232,11 +235,13 @@ export class CallProxies {
   /** Also repeats what has failed, restores edited files, and follows the files of CAs. */
   async #check(caller: string, proxy: CallProxy): Promise<void> {
     const before = this.problemOf(caller);
-    const text = await Promise.all([proxy.configure(), this.#follow(proxy)]).then(([status]) => {
-      if (status === undefined) return silence(proxy);
-      const open = proxy.links.filter((link) => !this.#pools[poolKey(link)]?.heldUntil);
-      return open.map((link) => status.problemOf(link)).find(Boolean);
-    }, messageOf);
+    const text = await this.#follow(proxy)
+      .then(() => proxy.configure())
+      .then((status) => {
+        if (status === undefined) return silence(proxy);
+        const open = proxy.links.filter((link) => !this.#pools[poolKey(link)]?.heldUntil);
+        return open.map((link) => status.problemOf(link)).find(Boolean);
+      }, messageOf);
     if (text === undefined || !this.#proxies.has(caller)) this.#problems.delete(caller);
     else this.#problems.set(caller, { text, misses: (this.#problems.get(caller)?.misses ?? 0) + 1 });
     if (this.problemOf(caller) !== before) this.#deps.changed();

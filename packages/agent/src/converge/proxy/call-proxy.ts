@@ -19,9 +19,10 @@ import type { TemplateFacts } from '../model/facts.js';
 import type { CallLink } from '../model/rendered.js';
 import { callsStatus, callsUnit } from './call-links.js';
 import { type CallPools, poolKey, targetOf } from './call-pools.js';
-import { type ConfiguredLink, callsConfig, poolOf } from './calls-config.js';
+import { type ConfiguredLink, callsConfig, poolOf, poolsFile } from './calls-config.js';
+import { backupWeight } from './calls-program.js';
 import { CallsStatus } from './calls-status.js';
-import { callMembersFile } from './follow-members.js';
+import { type ListedPool, membersFile } from './members-file.js';
 
 export interface CallProxyDeps {
   readonly host: Pick<HostAccess, 'run' | 'clock'>;
@@ -70,17 +71,17 @@ export class CallProxy {
 
   /** Resolves when the proxy uses these pools, or will start with them. */
   follow(pools: CallPools): Promise<void> {
-    const members = this.links.map((link) => {
+    const listed = this.links.map((link): ListedPool => {
       const { instances = [], heldUntil = 0 } = pools[poolKey(link)] ?? {};
-      const servers = instances.map((one) => ({
-        ...parseAddress(one.address, 0),
+      const members = instances.map((one) => ({
+        host: parseAddress(one.address, 0).host,
         port: portIn(targetOf(link), one),
-        isBackup: Boolean(link.preferSite && one.isBackup),
+        words: link.preferSite && one.isBackup ? [`weight=${backupWeight}`] : [],
       }));
-      return { pool: poolOf(link), heldUntil, servers };
+      return { name: poolOf(link), words: heldUntil ? [`held=${heldUntil}`] : [], members };
     });
     return this.#members.run(async () => {
-      if (await this.#write('members', callMembersFile(members))) await this.status();
+      if (await this.#write(poolsFile, membersFile(listed))) await this.status();
     });
   }
 

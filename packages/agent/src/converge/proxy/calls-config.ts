@@ -1,14 +1,16 @@
 import { callHoldSeconds, proxyPort, sha256 } from '@shoal/common';
 import type { CallLink } from '../model/rendered.js';
-import { followMembers } from './follow-members.js';
+import { callsProgram } from './calls-program.js';
 import {
   grpcStatusProgram,
   grpcStatusRules,
+  membersProgram,
   retries,
   unansweredProgram,
   unansweredRules,
   unansweredStreamRules,
 } from './generated/unanswered.js';
+import { loadMembers, unusedServer } from './members-file.js';
 
 /** A link with what else its configuration depends on. */
 export interface ConfiguredLink extends CallLink {
@@ -27,6 +29,9 @@ export interface CallsConfig {
   readonly frontends: readonly string[];
 }
 
+/** The file with the members of all links. */
+export const poolsFile = 'pools';
+
 /** How long a client may stay silent before the server is expected to speak first, in milliseconds. */
 const silenceMs = 250;
 
@@ -44,7 +49,8 @@ export function callsConfig(
   const head = headOf(status, runDirectory);
   const sections = links.map((link) => {
     const text = frontendOf(link) + backendsOf(link);
-    const digest = sha256(head + followMembers + unansweredProgram + grpcStatusProgram + text).slice(0, 12);
+    const programs = membersProgram + callsProgram + unansweredProgram + grpcStatusProgram;
+    const digest = sha256(head + programs + text).slice(0, 12);
     return { frontend: `${poolOf(link)}.${digest}`, text };
   });
   const body = sections.map(({ frontend, text }) => `\nfrontend ${frontend}\n${text}`).join('');
@@ -52,7 +58,8 @@ export function callsConfig(
     files: {
       'unanswered.lua': unansweredProgram,
       'grpc-status.lua': grpcStatusProgram,
-      'follow-members.lua': followMembers,
+      'members.lua': membersProgram,
+      'calls.lua': callsProgram,
       'haproxy.cfg': head + body,
       routes: links
         .map(({ host, bridged }) => (bridged ? `route replace local ${host} dev lo\n` : ''))
@@ -72,7 +79,7 @@ global
     tune.bufsize 32768
     lua-load unanswered.lua
     lua-load grpc-status.lua
-    lua-load follow-members.lua
+${indented(loadMembers(poolsFile))}    lua-load calls.lua
 .if version_before(2.5)
     stats socket ${runDirectory}/reload.sock mode 600 level user expose-fd listeners
 .endif
@@ -218,7 +225,7 @@ function httpRules(link: CallLink, kind: Kind): string[] {
 }
 
 function serversOf(link: ConfiguredLink, kind: Kind, checked: string): string[] {
-  const { port, places, tls, caFile } = link;
+  const { places, tls, caFile } = link;
   const options = [
     ...(kind === 'h2' ? ['proto h2'] : []),
     ...(tls ? [`ssl verify required ca-file ${caFile} verifyhost ${tls.serverName}`] : []),
@@ -231,7 +238,7 @@ function serversOf(link: ConfiguredLink, kind: Kind, checked: string): string[] 
   const servers = Array.from({ length: places }, (_, index) => {
     const name = `s${index + 1}`;
     const health = checked === `${poolOf(link)}.${kind}` ? check : `track ${checked}/${name}`;
-    return `server ${name} 127.0.0.1:${port}${limit} ${health}`;
+    return `server ${name} ${unusedServer}${limit} ${health}`;
   });
   return [
     'use-server chosen if { var(txn.host) -m found }',

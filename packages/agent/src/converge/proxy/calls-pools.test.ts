@@ -60,6 +60,28 @@ t.test('calls follow drains, health and second copies without a reload', { skip 
   );
 });
 
+t.test('calls follow an instance to another port, unless the link names one', { skip }, async (t) => {
+  const [a, b] = [await instance(t, named('a')), await instance(t, named('b'))];
+  const moved = named('moved').listen(port + 1, a.host);
+  t.teardown(() => moved.close());
+  const caller = await Caller.start(t, [a.member({ prt: `api:${port}` }), b.member({ prt: `api:${port}` })]);
+  await caller.follow(a.member({ prt: `api:${port + 1}` }), b.member({ prt: `api:${port}` }));
+  t.same(await caller.shares(4), { '200 moved': 2, '200 b': 2 });
+  const usage = await caller.proxies.usage('api', [caller.name], []);
+  t.same([...(usage?.backends ?? [])], [a.host, b.host], 'a drain knows both as instances');
+  await caller.proxies.add(caller.name, [caller.link({ port: port + 1 })], []);
+  t.same(await caller.shares(4), { '200 moved': 2, '200 b': 2 }, 'after the caller has changed too');
+  t.equal(caller.reloads, 0);
+
+  const fixed = caller.link({ isPortSet: true });
+  await caller.proxies.add(caller.name, [fixed], []);
+  const answers = [
+    await caller.call('/', { host: fixed.host }),
+    await caller.call('/', { host: fixed.host }),
+  ];
+  t.same(answers.sort(), ['200 a', '200 b']);
+});
+
 t.test('more instances, another link and other options lose no call', { skip }, async (t) => {
   const all = await Promise.all(
     Array.from({ length: 9 }, (_, at) =>

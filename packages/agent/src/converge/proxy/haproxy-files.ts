@@ -1,5 +1,6 @@
 import type { ProxyTarget } from '@shoal/common';
 import { noPrimary } from './local-proxy.js';
+import { loadMembers, membersFile, unusedServer } from './members-file.js';
 import { startTlsRules } from './postgresql-tls.js';
 import { type TlsOptions, tlsProgram, tlsSection } from './proxy-tls.js';
 
@@ -9,8 +10,13 @@ const holdSeconds = 20;
 const lostSeconds = 25;
 
 /** The file `members`, which the proxy reads while it runs. */
-export function membersFile({ port, checkPort, checkPath }: ProxyTarget, hosts: readonly string[]): string {
-  return hosts.map((host) => `${host} ${port} ${checkPort} ${checkPath}\n`).join('');
+export function candidatesFile(
+  { port, checkPort, checkPath }: ProxyTarget,
+  hosts: readonly string[],
+): string {
+  return membersFile([
+    { name: 'primary', members: hosts.map((host) => ({ host, port, words: [checkPort, checkPath] })) },
+  ]);
 }
 
 /** What `haproxy.cfg` depends on. */
@@ -39,7 +45,8 @@ global
   nbthread 1
   maxconn ${tls ? 16_100 : 8000}
   no strict-limits
-  lua-load follow-primary.lua
+  ${loadMembers('members').join('\n  ')}
+  lua-load find-primary.lua
 ${tls ? `  lua-load ${tlsProgram(tls).name}\n` : ''}
 defaults
   timeout connect 3s
@@ -54,7 +61,7 @@ ${tls ? `frontend encrypted\n  bind unix@${tls.socket} mode 600\n` : `listen pri
 ${toPrimary}  srvtcpka-idle ${lostSeconds - 15}s
   srvtcpka-intvl 5s
   srvtcpka-cnt 3
-  server primary 127.0.0.1:1
+  server s1 ${unusedServer}
 
 frontend status
   mode http
@@ -65,9 +72,9 @@ frontend status
 `;
 }
 
-/** The file `follow-primary.lua`. The decision "local proxy" explains why it replaces HAProxy's own checks. */
-export const followPrimary: string = String.raw`-- Written by Shoal. Changes are overwritten.
--- A member is a line of the file "members": its host and port, and the port and path of its check.
+/** The file `find-primary.lua`, which needs `members.lua`. Decision 0089 explains why it replaces HAProxy's own checks. */
+export const findPrimary: string = String.raw`-- Written by Shoal. Changes are overwritten.
+-- Selects the member that is the primary. A member's words are the port and path of its check.
 
 local members, watchers = {}, {}
 -- is_confirmed: it is a member, and its check succeeds. is_usable: connections go there.
@@ -82,16 +89,28 @@ local function now()
 end
 
 local function read_members()
-    local file = io.open("members")
-    if not file then return end
+    shoal_members.read()
     local found = {}
-    for line in file:read("a"):gmatch("(%S+ %d+ %d+ %S+)\n") do found[line] = true end
-    file:close()
+    for _, member in ipairs(shoal_members.pools["primary/s"].members) do
+        found[member.host .. " " .. member.port .. member.words] = true
+    end
     if next(found) then members = found end
 end
 
 local function fields(member)
     return member:match("(%S+) (%d+) (%d+) (%S+)")
+end
+
+-- The primary stays selected if it leaves the list, until it is replaced.
+shoal_members.keeps_unlisted = false
+shoal_members.select = function()
+    if not primary then return {} end
+    local host, port = fields(primary)
+    return { { host = host, port = port, address = host .. ":" .. port, weight = 1 } }
+end
+
+local function close_connections()
+    core.backends.primary.servers.s1:shut_sess()
 end
 
 local function read_head(socket)
@@ -133,15 +152,15 @@ local function is_primary(member)
 end
 
 local function use(member)
-    local host, port = fields(member)
-    local server = core.backends.primary.servers.primary
-    if not primary or primary:match("%S+ %d+") ~= member:match("%S+ %d+") then
+    local is_another = not primary or primary:match("%S+ %d+") ~= member:match("%S+ %d+")
+    primary, is_confirmed, is_usable = member, true, not is_another
+    if is_another then
         -- Clients of a lost host would wait for minutes.
-        server:shut_sess()
-        server:set_addr(host, port)
+        close_connections()
+        shoal_members.update()
     end
-    core.Info("the primary is " .. host)
-    primary, is_confirmed, is_usable, checks_done = member, true, true, checks_begun
+    core.Info("the primary is " .. fields(member))
+    is_usable, checks_done = true, checks_begun
 end
 
 local function check()
@@ -181,7 +200,7 @@ core.register_task(function()
         seconds = seconds + 1
         -- By itself, Lua collects closed sockets ever more rarely, and the process keeps growing.
         collectgarbage()
-        pcall(read_members)
+        read_members()
         for member in pairs(members) do
             -- This also replaces a task that has failed or is stuck.
             if not watchers[member] or seconds - watchers[member].seen > 5 then watch(member) end
@@ -201,7 +220,7 @@ core.register_task(function()
         end
         if is_usable or not primary then heard = seconds end
         -- The failed check and the last probes add a few seconds.
-        if seconds - heard >= ${lostSeconds - 5} then core.backends.primary.servers.primary:shut_sess() end
+        if seconds - heard >= ${lostSeconds - 5} then close_connections() end
         core.msleep(1000)
     end
 end)

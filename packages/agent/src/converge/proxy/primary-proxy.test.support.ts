@@ -10,7 +10,8 @@ import type { ProxyTls } from '@shoal/common';
 import { ownNetwork } from '@shoal/common/testing/own-network';
 import { until } from '@shoal/common/testing/until';
 import type { Test } from 'tap';
-import { followPrimary, haproxyConfig, membersFile } from './haproxy-files.js';
+import { membersProgram } from './generated/unanswered.js';
+import { candidatesFile, findPrimary, haproxyConfig } from './haproxy-files.js';
 import { tlsProgram } from './proxy-tls.js';
 
 const network = await ownNetwork('127.93');
@@ -51,7 +52,7 @@ export async function startMember(
       return (one.address() as { port: number }).port;
     }),
   );
-  const line = membersFile({ port, checkPort, checkPath: '/primary' }, [host]);
+  const line = candidatesFile({ port, checkPort, checkPath: '/primary' }, [host]);
   const member: Member = { line, check, headers: {}, asked: 0, server, monitor };
   return member;
 }
@@ -78,8 +79,9 @@ export async function startProxy(
   const write = (name: string, text: string) => writeFileSync(join(cwd, name), text);
   const config = haproxyConfig({ tls: tls && { ...tls, socket: join(cwd, 'primary.sock') } });
   write('haproxy.cfg', config.replace('fd@3', `${host}:9893`).replace('fd@4', `${host}:9892`));
-  write('follow-primary.lua', followPrimary);
   if (tls) write(tlsProgram(tls).name, tlsProgram(tls).text);
+  write('members.lua', membersProgram);
+  write('find-primary.lua', findPrimary);
   write('ca.pem', tls?.ca ?? '');
   write('members', members.map(({ line }) => line).join(''));
   const child = spawn('haproxy', ['-db', '-f', 'haproxy.cfg'], { cwd });

@@ -2,7 +2,8 @@ import { containerIdentifier, type ManifestService, proxyPort } from '@shoal/com
 import { execLine } from '../container/exec-line.js';
 import type { WatchedProxy } from '../model/rendered.js';
 import { callsLog, callsSteps } from './calls-steps.js';
-import { followPrimary, haproxyConfig, membersFile } from './haproxy-files.js';
+import { membersProgram } from './generated/unanswered.js';
+import { candidatesFile, findPrimary, haproxyConfig } from './haproxy-files.js';
 import { type LocalProxy, localProxies, proxyDirectory, proxyUnitPrefix } from './local-proxy.js';
 import { tlsProgram } from './proxy-tls.js';
 
@@ -88,8 +89,9 @@ function stepsOf(proxy: LocalProxy, client: string, hosts: readonly string[], ca
   const running = { type: 'unit', enabled: true, state: 'started' } as const;
   return [
     { id: stepId(proxy, 'directory'), type: 'directory', path: directory },
-    file('members', `${directory}/members`, membersFile(proxy, hosts)),
-    file('program', `${directory}/follow-primary.lua`, followPrimary),
+    file('members', `${directory}/members`, candidatesFile(proxy, hosts)),
+    file('pools', `${directory}/members.lua`, membersProgram),
+    file('program', `${directory}/find-primary.lua`, findPrimary),
     file('config', `${directory}/haproxy.cfg`, config),
     ...others,
     file('socket', `/etc/systemd/system/${unit}.socket`, socketUnit(proxy)),
