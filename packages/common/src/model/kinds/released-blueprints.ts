@@ -88,6 +88,7 @@ type Fault = readonly [blueprint: string, since: string, fixedIn: string, text: 
 
 const uncountedGrpc = "gRPC calls that fail aren't counted as errors";
 const copiedHeaders = 'clients can send the copyHeaders of forwardAuth on other routes';
+const lostAtNewPort = 'requests fail while a backend changes its port';
 const hiddenHealth = "by default, a site's /healthz answers 200 even if all its backends are down";
 
 /** What is known to be wrong in released versions, by what it puts at risk. */
@@ -126,6 +127,7 @@ export const releasedFaults: Readonly<Record<'data' | 'security' | 'other', read
     ['haproxy', '1.6.0', '1.7.0', 'a client that leaves during a restart can crash HAProxy 2.6'],
     ['haproxy', '1.0.0', '1.8.0', hiddenHealth],
     ['haproxy', '1.0.0', '1.8.0', uncountedGrpc],
+    ['haproxy', '1.0.0', '1.8.0', lostAtNewPort],
     ['keepalived', '1.0.0', '1.1.0', "the program doesn't start on Python 3.10"],
     ['keycloak', '1.0.0', '1.1.0', "new groups and clients' service accounts aren't added to a realm"],
     ['keycloak', '1.0.0', '1.1.0', "the device flow's settings are reset"],
@@ -140,6 +142,7 @@ export const releasedFaults: Readonly<Record<'data' | 'security' | 'other', read
     ['nginx-lb', '1.0.0', '1.8.0', hiddenHealth],
     ['nginx', '1.0.0', '1.8.0', uncountedGrpc, 'upstreams'],
     ['nginx', '1.0.0', '1.8.0', uncountedGrpc, 'memberPort'],
+    ['nginx-lb', '1.0.0', '1.8.0', lostAtNewPort],
     ['nginx-lb', '1.0.0', '1.5.0', "a proxy_set_header in extraConfig removes Shoal's headers"],
     ['nginx-lb', '1.1.0', '1.5.0', "logrotate can't make it reopen its logs on Debian"],
     ['nginx-lb', '1.0.0', '1.8.0', uncountedGrpc],
