@@ -140,7 +140,9 @@ t.test('members change while the process from before a reload still has a client
   await setMembers(host, [serving('one', first)], own);
   t.same(await answering(url), [`${first}:18400`], 'and without one');
   await setMembers(host, [serving('two', next)], own);
-  await until('the old process to follow', async () => /^current/.test(await command(`@!${pid} shoal members`)));
+  await until('the old process to follow', async () =>
+    /^current/.test(await command(`@!${pid} shoal members`)),
+  );
   t.match(
     await request(),
     new RegExp(`^HTTP/1.1 200.*^connection: close.*${next}`, 'ims'),
