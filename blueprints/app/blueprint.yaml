@@ -482,6 +482,7 @@ drain:
   minimum: 0s
   grace: "{{ params.streamGrace }}"
   from: environment
+  checksNeeds: true
   surge: { unit: "{{ surgeUnit }}", port: "{{ params.surgePort }}", replaces: "{{ params.port }}" }
 
 metrics:

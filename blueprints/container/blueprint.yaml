@@ -356,7 +356,7 @@ health:
   timeout: "{{ params.healthTimeout }}"
 
 # Without a log of requests, only the load balancers' confirmation shows that they have stopped sending them.
-drain: { settle: 5s, minimum: 0s, grace: "{{ params.streamGrace }}" }
+drain: { settle: 5s, minimum: 0s, grace: "{{ params.streamGrace }}", checksNeeds: true }
 
 metrics:
   #include shared/backups/off-site-metrics.yaml

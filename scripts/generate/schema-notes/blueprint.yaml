@@ -273,13 +273,15 @@ drain.settle:
 drain.minimum: Minimum duration of a drain that all load balancers confirm. By default, it is settle if you set that, and otherwise 0s.
 drain.grace: { description: How long streams and WebSockets may continue during a drain., default: 10s }
 drain.timeout: >-
-  Maximum duration of a drain. The change then continues even if requests still arrive or are open. By default, new
+  Maximum duration of a drain. The change then continues even if requests still arrive or are open, but fails if a load
+  balancer still uses the node. By default, new
   requests get 30s to stop, and open ones then get the load balancers' readTimeout plus 30s.
 drain.handOver: Command that passes this node's work to others before a restart or removal. If it fails, so does the change.
 drain.surge: A temporary second copy, which serves while the only instance restarts.
 drain.surge.unit: The systemd unit of the copy; a template.
 drain.surge.port: The port of the copy; a template. With 0, there is no copy.
 drain.surge.replaces: The instance's port whose requests the copy gets; a template.
+drain.checksNeeds: Also drain the service while only this node reaches no primary through a Redis service or client in its `needs`.
 drain.guards: Another service on the node, to which this one directs clients; a template. `handOver` also runs before that service is restarted or removed.
 metrics: Where the service's own metrics come from.
 metrics[].type: The format of the metrics.

@@ -116,6 +116,7 @@ const drain: JsonSchema = {
     timeout: durationSchema,
     handOver: command,
     guards: { type: 'string', minLength: 1 },
+    checksNeeds: { type: 'boolean' },
     surge: {
       type: 'object',
       properties: { unit: { type: 'string' }, port: { type: 'string' }, replaces: { type: 'string' } },

@@ -147,7 +147,7 @@ export interface DrainDefinition {
   /** How long streams and WebSockets may continue; can be a parameter. Default: `10s`. */
   readonly grace?: Duration;
   /**
-   * Maximum wait. After that, the change continues anyway. Default: `30s` for new requests to stop, then the load
+   * Maximum wait. After that, the change continues, unless a load balancer still uses the node. Default: `30s` for new requests to stop, then the load
    * balancers' `readTimeout` plus `30s` for open ones.
    */
   readonly timeout?: Duration;
@@ -161,6 +161,8 @@ export interface DrainDefinition {
    * one is restarted or removed.
    */
   readonly guards?: string;
+  /** The node also drains the service while it alone reaches no primary through a Redis in its `needs`. Default: false. */
+  readonly checksNeeds?: boolean;
   /**
    * Templates. A unit that runs a second copy on `port` (0: none). While the only instance restarts, the copy gets the
    * requests for the port `replaces`.

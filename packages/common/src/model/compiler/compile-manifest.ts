@@ -114,7 +114,7 @@ export function compileManifest(sources: ManifestSources, known: ServiceEntries 
     // Without a path, the check only connects, and the manifest needn't change with the names.
     const forwarded =
       blueprint.health?.host === undefined || params['healthPath'] === '' ? [] : forwardedTo(name);
-    const tunnels = (service.needs ?? []).filter((needed) =>
+    const tunnels = ((blueprint.drain?.checksNeeds && service.needs) || []).filter((needed) =>
       ['key-value-store', 'key-value-client'].includes(
         kindOf(blueprints.get(spec.services[needed]?.blueprint ?? '')),
       ),

@@ -87,6 +87,7 @@ export function releasedByName(name: string): ReleasedBlueprint | undefined {
 type Fault = readonly [blueprint: string, since: string, fixedIn: string, text: string, key?: string];
 
 const uncountedGrpc = "gRPC calls that fail aren't counted as errors";
+const cutOffFromRedis = "an instance that can't reach a Redis in its needs keeps getting requests";
 const copiedHeaders = 'clients can send the copyHeaders of forwardAuth on other routes';
 const lostAtNewPort = 'requests fail while a backend changes its port';
 const hiddenHealth = "by default, a site's /healthz answers 200 even if all its backends are down";
@@ -121,6 +122,8 @@ export const releasedFaults: Readonly<Record<'data' | 'security' | 'other', read
   ],
   other: [
     ['app', '1.0.0', '1.3.0', "its user's entry names a home in /home, which the program may not read"],
+    ['app', '1.0.0', '1.3.0', cutOffFromRedis, 'needs'],
+    ['container', '1.0.0', '1.4.0', cutOffFromRedis, 'needs'],
     ['blocklist', '1.0.0', '1.1.0', "Python 3.10 ignores HAProxy's log"],
     ['files', '1.0.0', '1.1.0', "the program doesn't start on Python 3.10"],
     ['haproxy', '1.0.0', '1.7.0', "a POST that its backend doesn't answer can run twice, and isn't logged"],

@@ -164,7 +164,7 @@ export interface ManifestService {
   readonly addresses?: readonly ManifestAddress[];
   /** Absent if there are none. */
   readonly calls?: readonly ManifestCall[];
-  /** Those of its `needs` that lead to a primary through a local port, if they run on its node. Absent: none. */
+  /** Those of its `needs` that lead to a primary through a local port, if they run on its node. Only with `drain.checksNeeds`. */
   readonly tunnels?: readonly string[];
   /** The images of its container on any node. Absent without a container, and on a standalone host. */
   readonly images?: PinnedImages;
