@@ -421,6 +421,10 @@ export const subjects: readonly Subject[] = [
     [lab('calls/backend-ports. containers/containers-ports.'), ['test/browser/editor-tabs.']],
   ),
   subject(
+    [agent('converge/model/listening-ports. converge/release/'), common('model/template/member-ports.')],
+    [lab('calls/backend-ports.')],
+  ),
+  subject(
     [
       agent('converge/render/firewall. converge/proxy/'),
       common('model/compiler/reachability. model/compiler/admissions. model/references/'),
