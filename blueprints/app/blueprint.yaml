@@ -124,6 +124,11 @@ parameters:
     default: ""
     examples: [public]
     description: Directory in the release that contains index.php. Shoal then serves it with Apache and php-fpm, and the service needs no `command`
+  phpSessions:
+    type: string
+    enum: [local, shared]
+    default: local
+    description: Where an application with `phpRoot` keeps its sessions. With local files, load balancers keep each visitor on one node. Use shared if they are in a database or in Redis
   command:
     type: array
     basic: true
@@ -408,6 +413,18 @@ steps:
     type: file
     path: "{{ config }}/guard.php"
     template: guard.php.liquid
+    when: *isPhp
+  - id: php-htaccess-script
+    type: file
+    path: "{{ config }}/htaccess.sh"
+    template: htaccess.sh.liquid
+    when: *isPhp
+  - id: php-htaccess
+    type: exec
+    check: [test, -e, "{{ release }}/files/.shoal-htaccess-copied"]
+    command: [bash, "{{ config }}/htaccess.sh", "{{ release }}/files"]
+    # The copies go with their release.
+    undo: ["true"]
     when: *isPhp
   - id: php-start
     type: file

@@ -12,7 +12,8 @@ parameters:
     default: none
     description: >-
       Session affinity for the parameters service and paths: keep each client on one node, by its IP address or by a
-      cookie. With ip, two load balancers may choose different nodes. Clients of an unavailable node move to another
+      cookie. With ip, two load balancers may choose different nodes. Clients of an unavailable node move to another.
+      For a PHP application with local sessions on several nodes, the default is cookie
   stickyCookie:
     type: string
     pattern: "^[A-Za-z][A-Za-z0-9_]{0,62}$"

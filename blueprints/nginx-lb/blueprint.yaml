@@ -18,7 +18,8 @@ parameters:
     default: none
     description: >-
       Session affinity for the parameters service and paths: keep each client on one node, by its IP address or by a
-      cookie. Both use consistent hashing, so few clients move when a node joins or leaves
+      cookie. Both use consistent hashing, so few clients move when a node joins or leaves. For a PHP application with
+      local sessions on several nodes, the default is cookie
   stickyCookie:
     type: string
     pattern: "^[A-Za-z][A-Za-z0-9_]{0,62}$"

@@ -646,7 +646,7 @@ export const subjects: readonly Subject[] = [
       agent('host/read-only-path. host/failure-excerpt. observe/sandbox-watch. converge/tasks/'),
       docs('guides/rails.md guides/php.md guides/nextjs.md'),
     ],
-    [lab('deploy/frameworks-')],
+    [lab('deploy/frameworks-'), agent('converge/built-in/php.')],
   ),
   subject(
     [['examples/miniflux/', 'test/interop/miniflux-', 'scripts/programs/miniflux.mjs']],

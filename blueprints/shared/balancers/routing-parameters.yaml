@@ -52,7 +52,8 @@ backends:
         type: string
         enum: [none, ip, cookie]
         description: >-
-          Session affinity: keep each client on one server, by its IP address or by a cookie. Default: none
+          Session affinity: keep each client on one server, by its IP address or by a cookie. Default: none, or cookie
+          for a PHP application with local sessions on several nodes
       stickyCookie:
         type: string
         pattern: "^[A-Za-z][A-Za-z0-9_]{0,62}$"

@@ -55,6 +55,7 @@ export type NeedName =
   | 'patroni'
   | 'perl'
   | 'php'
+  | 'php-fpm'
   | 'postfix'
   | 'postgresql'
   | 'prometheus'
@@ -179,6 +180,11 @@ export const knownNeeds: Readonly<Record<NeedName, Need>> = {
   patroni: debian('patroni python3-etcd', pythonModule('patroni'), pythonModule('etcd')),
   perl: debian('perl-base', 'perl'),
   php: debian('php-cli', 'php'),
+  'php-fpm': debian(
+    'php-fpm apache2-bin media-types',
+    '/usr/sbin/apache2',
+    '/usr/lib/php/php-fpm-socket-helper',
+  ),
   postfix: debian('postfix', '/usr/lib/postfix/sbin/master'),
   postgresql: debian(
     'postgresql python3-psycopg2',

@@ -184,6 +184,28 @@ t.test('PHP keeps its sessions, and neither shows source nor runs uploads', { ti
   );
 });
 
+t.test('on two nodes, PHP keeps its sessions, gets chunked bodies and sees HTTPS', { timeout }, async (t) => {
+  await scene.locally('rm -rf ./*; mkdir -p public/admin storage');
+  scene.save('public/admin/.htaccess', 'RewriteEngine On\nRewriteCond %{HTTPS} off\nRewriteRule ^ - [F]');
+  scene.save('public/admin/index.html', 'admin');
+  scene.save(
+    'public/index.php',
+    `<?php session_start();
+    echo $_SESSION['visits'] = ($_SESSION['visits'] ?? 0) + 1, ' ', strlen(file_get_contents('php://input'));`,
+  );
+  const site = { blueprint: 'app', nodes: ['web-1', 'web-2'] };
+  const params = { phpRoot: 'public', port: 8080, healthPath: '/' };
+  const edge = { blueprint: 'haproxy', nodes: ['web-1'], params: { service: 'site' } };
+  t.match(await deploy('site', { site: { ...site, nodes: ['web-1'], params }, edge }), /^0: /);
+  t.match(await deploy('site', { site: { ...site, params } }), /^0: /);
+  for (const visit of [1, 2, 3, 4]) t.equal(await scene.curl('edge', '/'), `200\n${visit} 0`);
+  await scene.shell('head -c 500000 /dev/zero > /root/zeros');
+  const chunked = "-H 'Transfer-Encoding: chunked' -T /root/zeros";
+  t.equal(await scene.curl('edge', '/upload', chunked), '200\n5 500000');
+  t.match(await scene.curl('web-2', '/admin/'), /^403/);
+  t.equal(await scene.curl('web-2', '/admin/', "-H 'X-Forwarded-Proto: https'"), '200\nadmin');
+});
+
 t.test("Debian's DokuWiki, for which there is no guide", { timeout }, async (t) => {
   await scene.locally(`rm -rf ./*; apt-get download dokuwiki; dpkg -x dokuwiki_*.deb ../doku; rm dokuwiki_*.deb
     cp -a ../doku/usr/share/dokuwiki/. .; rm .htaccess lib/plugins lib/tpl inc/preload.php
@@ -202,7 +224,7 @@ t.test("Debian's DokuWiki, for which there is no guide", { timeout }, async (t) 
     ],
     dataPaths: ['conf', 'data'],
   };
-  const { site: _site, ...others } = services;
+  const { site: _site, edge: _edge, ...others } = services;
   services = others;
   const deployed = await deploy('doku', { doku: { blueprint: 'app', nodes: ['web-1', 'web-2'], params } });
   t.match(deployed, /^0: /);

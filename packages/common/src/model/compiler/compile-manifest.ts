@@ -8,6 +8,7 @@ import type { BlueprintSet, LoadedBlueprint } from '../blueprint/blueprint-set.j
 import { kindOf, kindOfService } from '../blueprint/kind.js';
 import { parameterPlaces, type SchemaPlace } from '../blueprint/schema-places.js';
 import { mainPort, withBackendPort } from '../manifest/backend-ports.js';
+import { withSessionAffinity } from '../manifest/session-affinity.js';
 import type {
   Manifest,
   ManifestAddress,
@@ -98,7 +99,8 @@ export function compileManifest(sources: ManifestSources, known: ServiceEntries 
       services.push(entry);
       continue;
     }
-    const resolved = resolveParams(blueprint, withBackendPort(service, spec, blueprints), node);
+    const completed = withSessionAffinity(withBackendPort(service, spec, blueprints), spec, blueprints);
+    const resolved = resolveParams(blueprint, completed, node);
     const databases = databasesAmong(parameterPlaces(blueprint, resolved));
     const userOf = (reference: DatabaseReference) => databaseUser(reference, spec, blueprints);
     const params = withImpliedCalls(blueprint, withDatabaseUrls(resolved, databases, userOf));

@@ -124,6 +124,14 @@ export const releasedFaults: Readonly<Record<'data' | 'security' | 'other', read
     ['app', '1.0.0', '1.3.0', "its user's entry names a home in /home, which the program may not read"],
     ['app', '1.0.0', '1.3.0', cutOffFromRedis, 'needs'],
     ['container', '1.0.0', '1.4.0', cutOffFromRedis, 'needs'],
+    ['app', '1.2.0', '1.3.0', 'PHP gets a chunked request body empty', 'phpRoot'],
+    [
+      'app',
+      '1.2.0',
+      '1.3.0',
+      "behind HTTPS, Apache's redirects lead to http://, or to themselves",
+      'phpRoot',
+    ],
     ['blocklist', '1.0.0', '1.1.0', "Python 3.10 ignores HAProxy's log"],
     ['files', '1.0.0', '1.1.0', "the program doesn't start on Python 3.10"],
     ['haproxy', '1.0.0', '1.7.0', "a POST that its backend doesn't answer can run twice, and isn't logged"],
@@ -217,6 +225,12 @@ export const releasedChanges: readonly ReleasedChange[] = [
     since: { app: '1.2.0' },
     with: ['packages'],
     text: 'After the update, services that its packages bring, such as memcached, are disabled on new nodes. If it needs them, set "packageServices: true"',
+  },
+  {
+    name: 'php-sessions',
+    since: { app: '1.3.0' },
+    with: ['phpRoot'],
+    text: 'After the update, load balancers keep each visitor on one of its nodes, with a cookie. If its sessions are in a database or in Redis, you can then set "phpSessions: shared"',
   },
   {
     name: 'health-path',

@@ -3,6 +3,7 @@ import type { DocumentPath } from '../../base/config/yaml-document.js';
 import type { BlueprintSet } from '../blueprint/blueprint-set.js';
 import { parameterPlaces } from '../blueprint/schema-places.js';
 import { mainPort, withBackendPort } from '../manifest/backend-ports.js';
+import { withSessionAffinity } from '../manifest/session-affinity.js';
 import { resolveEachLayer } from '../manifest/resolve-params.js';
 import type { Params, Spec } from '../spec/spec.js';
 import type { MainPorts } from '../template/member-ports.js';
@@ -30,7 +31,12 @@ export function poolsOf({ services }: Pick<Spec, 'services'>, blueprints: Bluepr
   const pools = Object.entries(services).flatMap(([balancer, one]) => {
     const blueprint = blueprints.get(one.blueprint);
     if (blueprint === undefined) return [];
-    return resolveEachLayer(blueprint, withBackendPort(one, { services }, blueprints)).flatMap(({ params }) =>
+    const completed = withSessionAffinity(
+      withBackendPort(one, { services }, blueprints),
+      { services },
+      blueprints,
+    );
+    return resolveEachLayer(blueprint, completed).flatMap(({ params }) =>
       parameterPlaces(blueprint, params).flatMap(({ path, schema, value }) =>
         schema['refersTo'] === 'service' && typeof value === 'string' && Object.hasOwn(services, value)
           ? poolAt(balancer, value, params, path)
