@@ -118,7 +118,7 @@ parameters:
     expected: a size such as 512k or 10m
     default: 1m
     description: >-
-      Maximum size of a request body according to its Content-Length, such as 10m. Larger requests get a 413. "0"
+      Maximum size of a request body, such as 10m. Larger requests get a 413. "0"
       means no limit
   tlsCertificate:
     type: string

@@ -183,10 +183,10 @@ sites:
         description: Percentage of the requests that each backend gets, instead of a single backend
       splitBy: &splitBy
         type: string
-        enum: [request, ip]
+        enum: [cookie, ip, request]
         description: >-
-          How split chooses a backend: anew for each request, or by ip, so that a client always gets the same one.
-          Default: request
+          How split chooses a backend: once for each visitor, who is known by a cookie or by the IP address, or anew
+          for each request. Default: cookie
       redirect: &redirect
         type: string
         pattern: "^(https?://[A-Za-z0-9]|/)[A-Za-z0-9/._~:?#@!&()*+,;=%-]*$"

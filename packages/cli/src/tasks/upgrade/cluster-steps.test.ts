@@ -42,6 +42,7 @@ t.test('a cluster only gets the steps that concern it', (t) => {
   t.same(stepsOf({ 'haproxy@1.6.0': { sites: [{ tls: 'a' }] }, 'app@1.1.0': { packages: ['a'] } }), [
     'body-size: haproxy',
     'package-services: app',
+    'chunked-body-size: haproxy',
     'health-path: haproxy',
   ]);
   t.same(stepsOf({ 'haproxy@1.6.0': { tls: 'a', maxBodySize: '9m' } }), ['health-path: haproxy']);
@@ -52,7 +53,18 @@ t.test('a cluster only gets the steps that concern it', (t) => {
 t.test('each way to serve HTTPS gets the step for uploads, also if one route has its own limit', (t) => {
   const routes = [{ path: '/upload', maxBodySize: '9m' }];
   for (const params of [{ tlsCertificate: { certificate: 'a' } }, { sites: [{ tls: 'a', routes }] }])
-    t.same(stepsOf({ 'haproxy@1.6.0': params }), ['body-size: haproxy', 'health-path: haproxy']);
+    t.equal(stepsOf({ 'haproxy@1.6.0': params })[0], 'body-size: haproxy');
+  t.end();
+});
+
+t.test('new limits and cookies get a step', (t) => {
+  const sites = [{ split: { a: 90, b: 10 } }];
+  t.same(stepsOf({ 'haproxy@1.7.0': { sites }, 'app@1.2.0': { phpRoot: '.' } }), [
+    'php-sessions: app',
+    'chunked-body-size: haproxy',
+    'split-cookie: haproxy',
+    'health-path: haproxy',
+  ]);
   t.end();
 });
 

@@ -25,6 +25,8 @@ export interface NamedRoute {
   readonly rewrite: Rewrite | undefined;
   /** `upTo`: the percentage of this backend and those before it. */
   readonly split: readonly { backend: string; percent: number; upTo: number }[] | undefined;
+  /** The split has more than one backend to choose from, and a cookie keeps each visitor on one. */
+  readonly splitsByCookie: boolean;
 }
 
 /** A virtual host with its names in a configuration. */
@@ -77,12 +79,18 @@ function nameRoutes(site: VirtualHost, number: number): NamedRoute[] {
     else if (tag !== '' && route.shares.length === 0) tag = `${id}r`;
     const policy = tags.has(tag) ? undefined : compilePolicy(site, route, id, siteId);
     tags.add(tag);
-    const upTo = (last: number): number =>
-      route.shares.slice(0, last + 1).reduce((sum, one) => sum + one[1], 0);
-    const split =
-      route.split && route.shares.map(([backend, percent], at) => ({ backend, percent, upTo: upTo(at) }));
-    return { route, index, id, tag, policy, rewrite: compileRewrite(route, id), split };
+    return { route, index, id, tag, policy, rewrite: compileRewrite(route, id), ...compileSplit(route) };
   });
+}
+
+function compileSplit(route: CompiledRoute): Pick<NamedRoute, 'split' | 'splitsByCookie'> {
+  const { splitBy = 'cookie' } = route;
+  const splitsByCookie = splitBy === 'cookie' && route.shares.filter(([, percent]) => percent > 0).length > 1;
+  // Routes share the cookie, so they must agree on the order of their backends.
+  const shares = splitsByCookie ? route.shares.toSorted(([a], [b]) => (a < b ? -1 : 1)) : route.shares;
+  const upTo = (last: number): number => shares.slice(0, last + 1).reduce((sum, one) => sum + one[1], 0);
+  const split = route.split && shares.map(([backend, percent], at) => ({ backend, percent, upTo: upTo(at) }));
+  return { split, splitsByCookie };
 }
 
 /** The part of the model that both load balancers have. */

@@ -157,7 +157,7 @@ function* policyRules(policy: Policy): Generator<Rule> {
 
 function* routeRules(
   { site, uses }: NamedSite,
-  { route, rewrite, split }: NamedRoute,
+  { route, rewrite, split, splitsByCookie }: NamedRoute,
   params: BalancerParams,
 ): Generator<Rule> {
   const { backend, splitBy, redirect, redirectStatus = 302, keepPath = false } = route;
@@ -173,7 +173,11 @@ function* routeRules(
   }
   if (split) {
     const pools = split.map((share) => poolOf(site, route, share.backend, params).name);
-    const fixed = { byAddress: splitBy === 'ip', limits: split.map(({ upTo }) => upTo) };
+    const fixed = {
+      byAddress: splitBy === 'ip',
+      byCookie: splitsByCookie,
+      limits: split.map(({ upTo }) => upTo),
+    };
     yield { kind: 'split', fixed, value: pools.join('|') };
   } else if (redirect) yield { kind: 'redirect', fixed: { redirectStatus, keepPath }, value: redirect };
   else if (backend === undefined) yield { kind: 'unmatched' };

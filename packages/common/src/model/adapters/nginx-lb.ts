@@ -51,6 +51,8 @@ interface SiteModel extends Omit<NamedSite, 'site' | 'routes'> {
   /** By tag. */
   readonly policies: Readonly<Record<string, PolicyModel>>;
   readonly rewrites: boolean;
+  /** Only present if a route does. */
+  readonly splitsByCookie?: true;
   readonly hasRules: boolean;
 }
 
@@ -58,6 +60,7 @@ interface RouteModel
   extends PrintedRoute,
     Pick<NamedRoute, 'tag' | 'split'>,
     Copied<CompiledRoute, 'origin' | 'maxBodySize' | 'stream' | 'compress'> {
+  readonly splitsByCookie?: true;
   readonly pathEnd: string;
   readonly suffix: string;
   readonly startsPolicy: boolean;
@@ -157,7 +160,7 @@ function headersModel(
 
 function siteModel({ number, uses, redirectsToHttps, spellings, routes }: NamedSite): SiteModel {
   const located = new Set<string>();
-  const routeModel = ({ route, id, tag, policy, rewrite, split }: NamedRoute): RouteModel => {
+  const routeModel = ({ route, id, tag, policy, rewrite, split, splitsByCookie }: NamedRoute): RouteModel => {
     const { position, path, exact, origin, backend, splitBy, redirect, redirectStatus, keepPath } = route;
     const { maxBodySize, stream, compress } = route.inForce;
     // Routes with the same tag share the named locations of a backend.
@@ -176,6 +179,7 @@ function siteModel({ number, uses, redirectsToHttps, spellings, routes }: NamedS
       ...{ tag, suffix: tag && `_${tag}`, startsPolicy: policy !== undefined, maxBodySize, stream, compress },
       ...{ rewrite, backends, splitBy, redirect, redirectStatus, keepPath },
       split: split?.filter(({ percent }) => percent > 0),
+      ...(splitsByCookie && { splitsByCookie }),
       pool: split ? `$shoal_split_${id}` : backend && `${backend}_pool`,
     };
   };
@@ -186,6 +190,7 @@ function siteModel({ number, uses, redirectsToHttps, spellings, routes }: NamedS
     ...{ number, uses, redirectsToHttps, spellings, routes: routes.map(routeModel) },
     policies: Object.fromEntries(policies),
     rewrites: routes.some(({ rewrite }) => rewrite),
+    ...(routes.some((route) => route.splitsByCookie) && { splitsByCookie: true }),
     hasRules: uses.length > 0 || policies.length > 0,
   };
 }

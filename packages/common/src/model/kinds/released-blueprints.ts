@@ -90,6 +90,7 @@ const uncountedGrpc = "gRPC calls that fail aren't counted as errors";
 const cutOffFromRedis = "an instance that can't reach a Redis in its needs keeps getting requests";
 const copiedHeaders = 'clients can send the copyHeaders of forwardAuth on other routes';
 const lostAtNewPort = 'requests fail while a backend changes its port';
+const mixedVersions = 'by default, a split sends a page and its scripts to different backends';
 const hiddenHealth = "by default, a site's /healthz answers 200 even if all its backends are down";
 
 /** What is known to be wrong in released versions, by what it puts at risk. */
@@ -139,6 +140,8 @@ export const releasedFaults: Readonly<Record<'data' | 'security' | 'other', read
     ['haproxy', '1.0.0', '1.8.0', hiddenHealth],
     ['haproxy', '1.0.0', '1.8.0', uncountedGrpc],
     ['haproxy', '1.0.0', '1.8.0', lostAtNewPort],
+    ['haproxy', '1.0.0', '1.8.0', "maxBodySize doesn't limit a body without Content-Length"],
+    ['haproxy', '1.0.0', '1.8.0', mixedVersions, 'split'],
     ['keepalived', '1.0.0', '1.1.0', "the program doesn't start on Python 3.10"],
     ['keycloak', '1.0.0', '1.1.0', "new groups and clients' service accounts aren't added to a realm"],
     ['keycloak', '1.0.0', '1.1.0', "the device flow's settings are reset"],
@@ -154,6 +157,7 @@ export const releasedFaults: Readonly<Record<'data' | 'security' | 'other', read
     ['nginx', '1.0.0', '1.8.0', uncountedGrpc, 'upstreams'],
     ['nginx', '1.0.0', '1.8.0', uncountedGrpc, 'memberPort'],
     ['nginx-lb', '1.0.0', '1.8.0', lostAtNewPort],
+    ['nginx-lb', '1.0.0', '1.8.0', mixedVersions, 'split'],
     ['nginx-lb', '1.0.0', '1.5.0', "a proxy_set_header in extraConfig removes Shoal's headers"],
     ['nginx-lb', '1.1.0', '1.5.0', "logrotate can't make it reopen its logs on Debian"],
     ['nginx-lb', '1.0.0', '1.8.0', uncountedGrpc],
@@ -231,6 +235,18 @@ export const releasedChanges: readonly ReleasedChange[] = [
     since: { app: '1.3.0' },
     with: ['phpRoot'],
     text: 'After the update, load balancers keep each visitor on one of its nodes, with a cookie. If its sessions are in a database or in Redis, you can then set "phpSessions: shared"',
+  },
+  {
+    name: 'chunked-body-size',
+    since: { haproxy: '1.8.0' },
+    with: ['service', 'sites'],
+    text: 'After the update, "maxBodySize" (1 MiB by default) also limits uploads without Content-Length, such as "git push". If clients send larger ones, raise it',
+  },
+  {
+    name: 'split-cookie',
+    since: { haproxy: '1.8.0', 'nginx-lb': '1.8.0' },
+    with: ['split'],
+    text: 'After the update, a split keeps each visitor on one backend, with a cookie. To do without, set "splitBy: request"',
   },
   {
     name: 'health-path',

@@ -122,6 +122,43 @@ for (const [index, balancer] of balancers.entries()) {
       t.match(await edge.ask('http://part.example/'), { status: 404, body: 'no route matches\n' });
     });
 
+    await t.test('a split keeps each visitor on one version', async (t) => {
+      const sitesWith = (share: number) => [
+        {
+          hosts: ['split.example'],
+          split: { 'web-next': share, old: 100 - share },
+          routes: [
+            { path: '/assets', split: { old: 100 - share, 'web-next': share }, compress: true },
+            { path: '/api', split: { 'web-next': 50, old: 50 }, splitBy: 'request' },
+            { path: '/old', backend: 'old' },
+          ],
+        },
+      ];
+      const visit = async (path: string, cookie?: string) => {
+        const { body, headers } = await edge.ask(`http://split.example${path}`, {
+          headers: cookie === undefined ? {} : { cookie },
+        });
+        return { by: JSON.parse(body).by, cookie: headers['set-cookie']?.join().split(';')[0] };
+      };
+      await edge.apply({ backends, sites: sitesWith(50) });
+      const visitors = await Promise.all(
+        Array.from({ length: 30 }, (_, n) => visit(n % 2 ? '/' : '/assets')),
+      );
+      t.same(new Set(visitors.map(({ by }) => by)), new Set(['canary', 'outside']));
+      for (const path of ['/', '/assets/app.js'])
+        t.same(
+          await Promise.all(visitors.map(({ cookie }) => visit(path, cookie))),
+          visitors.map(({ by }) => ({ by, cookie: undefined })),
+          path,
+        );
+      for (const path of ['/api', '/old']) t.equal((await visit(path)).cookie, undefined, path);
+
+      await edge.apply({ backends, sites: sitesWith(80) });
+      const early = visitors.filter(({ by }) => by === 'canary');
+      const later = await Promise.all(early.map(({ cookie }) => visit('/', cookie)));
+      t.same(new Set(later.map(({ by }) => by)), new Set(['canary']), 'a larger share keeps its visitors');
+    });
+
     await t.test('traffic is divided by shares and weights', async (t) => {
       const sites = [
         { hosts: ['split.example'], split: { 'web-next': 20, nobody: 0, old: 80 } },
