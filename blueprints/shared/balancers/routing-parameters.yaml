@@ -334,6 +334,12 @@ proxyProtocol:
   default: false
   description: >-
     Expect a PROXY protocol header (version 1 or 2) on connections from trustedProxies to listenPort and tlsPort
+splitCookie:
+  type: string
+  pattern: "^[A-Za-z][A-Za-z0-9_]{0,62}$"
+  expected: letters, digits and '_', beginning with a letter
+  default: shoal_split
+  description: Name of the cookie that keeps a visitor on one backend of a split
 readyPath:
   type: string
   pattern: "^(|(/[A-Za-z0-9._~-]+)+)$"

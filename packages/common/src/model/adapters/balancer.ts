@@ -56,18 +56,28 @@ export function isSpelled(route: CompiledRoute): boolean {
 }
 
 /** In the order of the parameter `sites`. */
-export function nameSites({ sites = [], tlsCertificate, tlsRedirect }: BalancerParams): NamedSite[] {
+export function nameSites(params: BalancerParams): NamedSite[] {
+  const { sites = [], tlsCertificate, tlsRedirect, splitCookie } = params;
+  // The templates of a blueprint without that parameter can't set the cookie.
+  const defaultSplitBy = splitCookie === undefined ? 'request' : 'cookie';
   return sites.map((site, number) => {
     const uses = usedRules(levelsOf(site));
     const spellings = (uses.includes('access') ? compileRoutes(site) : [])
       .filter(isSpelled)
       .map(otherSpellingPattern);
     const redirectsToHttps = Boolean((site.tls || tlsCertificate) && (site.tlsRedirect ?? tlsRedirect));
-    return { site, number, uses, redirectsToHttps, spellings, routes: nameRoutes(site, number) };
+    return {
+      site,
+      number,
+      uses,
+      redirectsToHttps,
+      spellings,
+      routes: nameRoutes(site, number, defaultSplitBy),
+    };
   });
 }
 
-function nameRoutes(site: VirtualHost, number: number): NamedRoute[] {
+function nameRoutes(site: VirtualHost, number: number, defaultSplitBy: string): NamedRoute[] {
   const routes = compileRoutes(site);
   const siteId = `${number}_${routes.length - 1}`;
   const siteTag = ruleNames.some((name) => site[name]) ? siteId : '';
@@ -79,18 +89,14 @@ function nameRoutes(site: VirtualHost, number: number): NamedRoute[] {
     else if (tag !== '' && route.shares.length === 0) tag = `${id}r`;
     const policy = tags.has(tag) ? undefined : compilePolicy(site, route, id, siteId);
     tags.add(tag);
-    return { route, index, id, tag, policy, rewrite: compileRewrite(route, id), ...compileSplit(route) };
+    const upTo = (last: number): number =>
+      route.shares.slice(0, last + 1).reduce((sum, one) => sum + one[1], 0);
+    const split =
+      route.split && route.shares.map(([backend, percent], at) => ({ backend, percent, upTo: upTo(at) }));
+    const hasChoice = route.shares.filter(([, percent]) => percent > 0).length > 1;
+    const splitsByCookie = hasChoice && (route.splitBy ?? defaultSplitBy) === 'cookie';
+    return { route, index, id, tag, policy, rewrite: compileRewrite(route, id), split, splitsByCookie };
   });
-}
-
-function compileSplit(route: CompiledRoute): Pick<NamedRoute, 'split' | 'splitsByCookie'> {
-  const { splitBy = 'cookie' } = route;
-  const splitsByCookie = splitBy === 'cookie' && route.shares.filter(([, percent]) => percent > 0).length > 1;
-  // Routes share the cookie, so they must agree on the order of their backends.
-  const shares = splitsByCookie ? route.shares.toSorted(([a], [b]) => (a < b ? -1 : 1)) : route.shares;
-  const upTo = (last: number): number => shares.slice(0, last + 1).reduce((sum, one) => sum + one[1], 0);
-  const split = route.split && shares.map(([backend, percent], at) => ({ backend, percent, upTo: upTo(at) }));
-  return { split, splitsByCookie };
 }
 
 /** The part of the model that both load balancers have. */

@@ -175,7 +175,7 @@ function* routeRules(
     const pools = split.map((share) => poolOf(site, route, share.backend, params).name);
     const fixed = {
       byAddress: splitBy === 'ip',
-      byCookie: splitsByCookie,
+      ...(splitsByCookie && { byCookie: true }),
       limits: split.map(({ upTo }) => upTo),
     };
     yield { kind: 'split', fixed, value: pools.join('|') };

@@ -53,6 +53,7 @@ const parameters = {
   ...{ adminPort: {}, healthPort: {}, serverName: {}, proxyProtocol: {}, trustedProxies: {}, protection: {} },
   tlsRedirect: flag,
   clientCa: {},
+  splitCookie: {},
   healthPath: text,
   readyPath: text,
   maxBodySize: text,

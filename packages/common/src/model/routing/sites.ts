@@ -115,6 +115,7 @@ export type BalancerParams = Partial<{
   readonly protection: { readonly mode?: unknown };
   readonly tlsRedirect: boolean;
   readonly clientCa: unknown;
+  readonly splitCookie: unknown;
   readonly healthPath: string;
   readonly readyPath: string;
   readonly maxBodySize: string;
