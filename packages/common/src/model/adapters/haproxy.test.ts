@@ -72,3 +72,10 @@ t.test('the patterns for other spellings are skipped for no path that they refus
   t.ok(seen.refused > 1000 && seen.skipped > 5000, JSON.stringify(seen));
   t.end();
 });
+
+t.test('the model of a split only has a cookie if the blueprint can set one', (t) => {
+  const sites = [{ hosts: ['a.example'], split: { a: 90, b: 10 } }];
+  t.match(JSON.stringify(haproxyModel({ retryOnTimeout: false, sites, splitCookie: 'a' })), 'byCookie');
+  t.notMatch(JSON.stringify(haproxyModel({ retryOnTimeout: false, sites })), 'byCookie');
+  t.end();
+});
