@@ -185,7 +185,7 @@ t.test('PHP keeps its sessions, and neither shows source nor runs uploads', { ti
 });
 
 t.test('on two nodes, PHP keeps its sessions, gets chunked bodies and sees HTTPS', { timeout }, async (t) => {
-  await scene.locally('rm -rf ./*; mkdir -p public/admin storage');
+  await scene.locally('rm -rf ./*; mkdir -p public/admin');
   scene.save('public/admin/.htaccess', 'RewriteEngine On\nRewriteCond %{HTTPS} off\nRewriteRule ^ - [F]');
   scene.save('public/admin/index.html', 'admin');
   scene.save(
@@ -193,11 +193,12 @@ t.test('on two nodes, PHP keeps its sessions, gets chunked bodies and sees HTTPS
     `<?php session_start();
     echo $_SESSION['visits'] = ($_SESSION['visits'] ?? 0) + 1, ' ', strlen(file_get_contents('php://input'));`,
   );
-  const site = { blueprint: 'app', nodes: ['web-1', 'web-2'] };
+  const { site: _site, ...others } = services;
+  services = others;
   const params = { phpRoot: 'public', port: 8080, healthPath: '/' };
-  const edge = { blueprint: 'haproxy', nodes: ['web-1'], params: { service: 'site' } };
-  t.match(await deploy('site', { site: { ...site, nodes: ['web-1'], params }, edge }), /^0: /);
-  t.match(await deploy('site', { site: { ...site, params } }), /^0: /);
+  const edge = { blueprint: 'haproxy', nodes: ['web-1'], params: { service: 'pair' } };
+  t.match(await deploy('pair', { pair: { blueprint: 'app', nodes: ['web-1'], params }, edge }), /^0: /);
+  t.match(await deploy('pair', { pair: { blueprint: 'app', nodes: ['web-1', 'web-2'], params } }), /^0: /);
   for (const visit of [1, 2, 3, 4]) t.equal(await scene.curl('edge', '/'), `200\n${visit} 0`);
   await scene.shell('head -c 500000 /dev/zero > /root/zeros');
   const chunked = "-H 'Transfer-Encoding: chunked' -T /root/zeros";
@@ -224,7 +225,7 @@ t.test("Debian's DokuWiki, for which there is no guide", { timeout }, async (t) 
     ],
     dataPaths: ['conf', 'data'],
   };
-  const { site: _site, edge: _edge, ...others } = services;
+  const { pair: _pair, edge: _edge, ...others } = services;
   services = others;
   const deployed = await deploy('doku', { doku: { blueprint: 'app', nodes: ['web-1', 'web-2'], params } });
   t.match(deployed, /^0: /);
