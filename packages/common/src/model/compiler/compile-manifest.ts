@@ -8,7 +8,6 @@ import type { BlueprintSet, LoadedBlueprint } from '../blueprint/blueprint-set.j
 import { kindOf, kindOfService } from '../blueprint/kind.js';
 import { parameterPlaces, type SchemaPlace } from '../blueprint/schema-places.js';
 import { mainPort, withBackendPort } from '../manifest/backend-ports.js';
-import { withSessionAffinity } from '../manifest/session-affinity.js';
 import type {
   Manifest,
   ManifestAddress,
@@ -17,6 +16,7 @@ import type {
   ManifestService,
 } from '../manifest/manifest.js';
 import { type NodePlace, resolveParams, runsOn, servicesOn } from '../manifest/resolve-params.js';
+import { withSessionAffinity } from '../manifest/session-affinity.js';
 import { compileTasks } from '../manifest/tasks.js';
 import { compileExtraTime, withDuration } from '../manifest/time-limits.js';
 import { votersOf } from '../manifest/voters.js';
