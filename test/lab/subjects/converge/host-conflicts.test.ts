@@ -165,7 +165,7 @@ process: { unit: tool.service, command: ["true"] }
 t.test('a mount that hangs is named, and holds up neither later changes nor other services', async (t) => {
   const app = (port: number, answer: string, writablePaths: readonly string[] = []) => {
     const server = `require('node:http').createServer((_, response) => response.end('${answer}')).listen(${port})`;
-    const params = { command: ['/usr/lib/shoal/node', '-e', server], port, writablePaths };
+    const params = { package: 'sed', command: ['/usr/lib/shoal/node', '-e', server], port, writablePaths };
     return { blueprint: 'app', nodes: ['node2'], params };
   };
   const apply = async (notes: object, blog: object) => {
