@@ -59,6 +59,31 @@ export function compiledPath(source: string): string {
 /** Words that stand for several files in different places. `test:lab` also runs those that need no hosts. */
 export const groups: ReadonlyMap<string, readonly string[]> = new Map([
   ['retire', ['test/lab/subjects/upgrade/upgrade-', 'test/integration/released', 'base/text/text.']],
+  [
+    'results',
+    [
+      ...[
+        'calls/calls-grpc.',
+        'calls/backend-ports.',
+        'apps/apps-verdicts.',
+        'apps/apps-gitea.',
+        'deploy/deploy-bullmq.',
+      ],
+      ...[
+        'deploy/deploy-tasks.',
+        'deploy/frameworks-paths.',
+        'rollouts/rollout-reports.',
+        'converge/host-conflicts.',
+      ],
+      ...[
+        'locations/locations-tunnel.',
+        'integration/own-names.',
+        'integration/deploy-command.',
+        'built-in/php.',
+      ],
+      ...['routing/health-path.', 'routing/body-limit.', 'alerts/alerts.'],
+    ],
+  ],
 ]);
 
 const nameOf = (path: string): string => path.slice(path.lastIndexOf('/') + 1, -'.test.ts'.length);

@@ -1,4 +1,6 @@
-import { readFile } from 'node:fs/promises';
+import { existsSync, readFileSync } from 'node:fs';
+
+const table = '/proc/self/mountinfo';
 
 /** A line of the kernel's mount table. */
 export interface Mount {
@@ -18,8 +20,9 @@ export function parseMountInfo(text: string): Mount[] {
   });
 }
 
-export async function readMounts(): Promise<Mount[]> {
-  return parseMountInfo(await readFile('/proc/self/mountinfo', 'utf8'));
+/** It needs no thread, because the kernel answers at once. Only Linux has the table. */
+export function readMounts(): Mount[] {
+  return existsSync(table) ? parseMountInfo(readFileSync(table, 'utf8')) : [];
 }
 
 /** File systems whose calls wait for a server or a program, and so can wait for ever. */

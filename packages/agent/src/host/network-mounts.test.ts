@@ -27,7 +27,7 @@ t.test('a path belongs to the innermost mount, and only one with a server can ha
 function createWorld() {
   const world = { mounts: table, probes: [] as (() => void)[], changes: 0 };
   const mounts = new NetworkMounts({
-    readMounts: async () => world.mounts,
+    readMounts: () => world.mounts,
     probe: (path) => new Promise((answer) => (path === '/mnt/media' ? world.probes.push(answer) : answer())),
     timeoutMs: 20,
     freshMs: 0,

@@ -5,7 +5,7 @@ import { type Mount, networkMountOf, readMounts } from './mounts.js';
 import { StepError } from './step-error.js';
 
 export interface NetworkMountsDeps {
-  readonly readMounts: () => Promise<readonly Mount[]>;
+  readonly readMounts: () => readonly Mount[];
   /** Resolves when the mount's server has answered, even with an error. */
   readonly probe: (path: string) => Promise<void>;
   /** How long a server may take, ms. */
@@ -22,7 +22,7 @@ export class NetworkMounts {
   /** Called when `hung` has changed. */
   onChanged: () => void = () => {};
   readonly #deps: NetworkMountsDeps;
-  #table: { readonly at: number; readonly mounts: Promise<readonly Mount[]> } | undefined;
+  #table: { readonly at: number; readonly mounts: readonly Mount[] } | undefined;
   /** By the mounts' ids: whether the present probe has answered in time. */
   readonly #probes = new Map<string, Promise<boolean>>();
   readonly #hung = new Map<string, string>();
@@ -38,7 +38,7 @@ export class NetworkMounts {
 
   /** Throws a StepError if one of the paths is on a mount that doesn't answer: after a wait the first time, then at once. */
   async require(paths: readonly string[]): Promise<void> {
-    const mounts = await this.#mounts();
+    const mounts = this.#mounts();
     const needed = [...new Set(paths.flatMap((path) => networkMountOf(path, mounts) ?? []))];
     const answers = await Promise.all(
       needed.map((one) => getOrAdd(this.#probes, one.id, () => this.#ask(one))),
@@ -55,16 +55,12 @@ export class NetworkMounts {
     );
   }
 
-  #mounts(): Promise<readonly Mount[]> {
+  #mounts(): readonly Mount[] {
     const at = performance.now();
-    if (this.#table === undefined || at - this.#table.at >= this.#deps.freshMs)
-      this.#table = { at, mounts: this.#readTable() };
-    return this.#table.mounts;
-  }
-
-  /** After `umount --lazy`, the probe still hangs, but its mount is gone. */
-  async #readTable(): Promise<readonly Mount[]> {
-    const mounts = await this.#deps.readMounts();
+    if (this.#table !== undefined && at - this.#table.at < this.#deps.freshMs) return this.#table.mounts;
+    const mounts = this.#deps.readMounts();
+    this.#table = { at, mounts };
+    // After `umount --lazy`, the probe still hangs, but its mount is gone.
     for (const id of this.#hung.keys()) if (!mounts.some((mount) => mount.id === id)) this.#forget(id);
     return mounts;
   }

@@ -100,7 +100,7 @@ export class ServiceLeftovers {
     }
     const running = manifest === null ? [] : (await rendering.render(manifest)).services;
     found.sort((a, b) => (a.name < b.name ? -1 : 1));
-    return classifyLeftovers(found, { running, claims, mountPoints: await mountPoints() });
+    return classifyLeftovers(found, { running, claims, mountPoints: mountPoints() });
   }
 
   async #volumes(service: string): Promise<Leftover[]> {
@@ -190,8 +190,8 @@ function isUnitFile({ name }: Pick<Leftover, 'name'>): boolean {
 }
 
 /** Device numbers wouldn't show a bind mount within one file system. */
-async function mountPoints(): Promise<string[]> {
-  return (await readMounts()).map(({ path }) => path);
+function mountPoints(): string[] {
+  return readMounts().map(({ path }) => path);
 }
 
 function refusal(message: string): ShoalError {

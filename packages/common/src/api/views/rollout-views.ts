@@ -61,7 +61,7 @@ export interface EvidenceView {
   /** Clients' requests were compared. For a service without HTTP: its health check passed. */
   readonly verified: boolean;
   /** An operator has stopped the service, so the change was installed but has never run. Absent: no. */
-  readonly stopped?: true;
+  readonly stopped?: boolean;
   /** The evidence; if it isn't verified, first why not. */
   readonly text: string;
   /** What got worse without failing the change. Absent: nothing. */

@@ -972,6 +972,7 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
         description: "Clients' requests were compared. For a service without HTTP: its health check passed.",
       },
       stopped: {
+        type: 'boolean',
         description:
           'An operator has stopped the service, so the change was installed but has never run. Absent: no.',
       },
