@@ -110,7 +110,7 @@ export const cases: Readonly<Record<string, Case>> = {
   'traffic.query': { ...reporting, ...byBoth, input: { by: 'route' } },
   'node.get': { aim: ({ node }) => ({ name: node }), names: 'node' },
   'node.balancers': { aim: ({ node }) => ({ name: node }), names: 'node' },
-  'node.check-drain': { aim: ({ node }) => ({ name: node }) },
+  'node.check-drain': { aim: ({ node }) => ({ name: node }), names: 'node' },
   'service.get': { aim: ({ service }) => ({ name: service }), names: 'service' },
   'service.report': { aim: ({ node, service }) => ({ name: service, node }), fails: /^report-unknown$/ },
   'revision.diff': { input: { from: 0, to: 1 } },
