@@ -70,6 +70,14 @@ t.test('PHP', { skip: needs('php', 'php-fpm') }, async (t) => {
     t.equal(await finish(outgoing, last), md5(first, last));
   });
 
+  await t.test(
+    "a folder's index.html is served, although index.php answers for what is missing",
+    async (t) => {
+      t.equal(await (await fetch(`${direct}admin/`)).text(), 'admin');
+      t.equal(await (await fetch(`${direct}missing/`)).text(), md5());
+    },
+  );
+
   await t.test('chunked bodies take limited room on the disk', async (t) => {
     t.equal(await finish(upload(direct, randomBytes(3_200_000))), '500', 'more than post_max_size');
     await until('that body to be removed', () => php.spooled().length === 0);
