@@ -270,15 +270,14 @@ t.test('a unit is enabled and started, and both are put back', async (t) => {
   });
 });
 
-t.test("a unit step doesn't start a service that an operator has stopped", async (t) => {
+t.test('a unit step neither starts nor enables a service that an operator has stopped', async (t) => {
   const host = new ModelHost();
   host.unit = { ...host.unit, load: 'loaded', file: 'disabled' };
   const step = { type: 'unit', id: 'u', unit: 'nginx.service', enabled: true, state: 'started' } as const;
   const stopped = (unit: string) =>
     ({ ...contextOf(host), asked: 'stop', service: { process: { unit } } }) as unknown as StepContext;
-  await converge(step, stopped('nginx.service'));
-  t.match(host.unit, { active: 'inactive', file: 'enabled' });
-  t.match(await handlerOf('unit').check(step, stopped('other.service')), { difference: /: start$/ });
+  t.match(await handlerOf('unit').check(step, stopped('nginx.service')), { holds: true });
+  t.match(await handlerOf('unit').check(step, stopped('other.service')), { difference: /: enable, start$/ });
 });
 
 t.test('the systemd supervisor starts, reloads, stops and describes units', async (t) => {
