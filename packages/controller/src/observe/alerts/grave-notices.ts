@@ -1,4 +1,4 @@
-import { getOrAdd, type Notice, type NoticeCode } from '@shoal/common';
+import { groupBy, type Notice, type NoticeCode } from '@shoal/common';
 import { type Condition, conditionOf, keyOf } from '../../records/feature/condition.js';
 import { alertCodes } from './alert-codes.js';
 
@@ -48,14 +48,9 @@ function joined([first, ...others]: readonly [Notice, ...Notice[]]): Notice {
 
 /** The conditions for the grave ones among the notices of the status. */
 function noticeConditions(notices: readonly Notice[]): Condition[] {
-  const byAlert = new Map<string, Notice[]>();
-  for (const notice of notices) {
-    if (!isGrave(notice) || notice.isExplained || isMeasured(notice)) continue;
-    getOrAdd(byAlert, keyOf({ code: alertCodeOf(notice), subject: notice.subject }), () => []).push(notice);
-  }
-  return [...byAlert.values()].flatMap(([first, ...others]) =>
-    first === undefined ? [] : conditionOf(alertCodeOf(first), joined([first, ...others])),
-  );
+  const grave = notices.filter((notice) => isGrave(notice) && !notice.isExplained && !isMeasured(notice));
+  const byAlert = groupBy(grave, (notice) => keyOf({ code: alertCodeOf(notice), subject: notice.subject }));
+  return [...byAlert.values()].map((group) => conditionOf(alertCodeOf(group[0]), joined(group)));
 }
 
 /** Both lists, with one condition for each alert. Those of `preferred` win. */
