@@ -34,7 +34,7 @@ const homonyms: Readonly<Record<string, readonly string[]>> = {
     'blueprint-loader/blueprint-schema',
   ],
   'an adapter': ['adapters/adapters', 'balancers/test-route'],
-  'a parameter': ['compiler/login-uses', 'spec-checks/check-logins', 'topology/wiring'],
+  'a parameter': ['compiler/login-uses', 'spec-checks/check-logins', 'references/service-edges'],
   'a port or a log': ['ports/inbound-ports', 'words/log-words'],
   "a value of the demo's flag": ['serve/complete'],
 };

@@ -79,6 +79,7 @@ export { runUntilSignal, type Stoppable } from './base/process/run-until-signal.
 export * from './base/process/serial-queue.js';
 export { type Lifecycle, ShutdownStack } from './base/process/shutdown-stack.js';
 export { isPublicAddress } from './base/public-address.js';
+export * from './base/reachable.js';
 export * from './base/text/copy-string.js';
 export * from './base/text/decode-text.js';
 export * from './base/text/escape-text.js';
@@ -214,10 +215,12 @@ export { enclosingJoin, encodeSecret, withJoined } from './model/references/join
 export * from './model/references/key-references.js';
 export { proxyTarget } from './model/references/local-proxy.js';
 export { withReferencesAsText } from './model/references/parameters.js';
-export * from './model/references/pools.js';
+export { backendPortWarnings } from './model/references/pool-ports.js';
+export { type BalancerRoute, type Pool, routesOf } from './model/references/pools.js';
 export { callHoldSeconds, proxyPort } from './model/references/proxy-port.js';
 export * from './model/references/secret-uses.js';
-export * from './model/references/service-references.js';
+export type { Edge, EdgeKind } from './model/references/service-edges.js';
+export * from './model/references/service-graph.js';
 export * from './model/references/upload-references.js';
 export * from './model/routing/forwarding.js';
 export * from './model/routing/sites.js';

@@ -2,7 +2,7 @@ import {
   type BlueprintSet,
   backendPortWarnings,
   budgetFor,
-  callsOf,
+  callsAmong,
   certificateUses,
   checkFeatures,
   checkImmutable,
@@ -29,6 +29,7 @@ import {
   ShoalError,
   type Spec,
   type SpecContext,
+  serviceGraph,
   sharedCertificateWarnings,
   siteLossWarnings,
   specValidator,
@@ -376,7 +377,9 @@ export class SpecChecker {
   #checkCallers({ spec, blueprints }: SpecWithBlueprints, document: YamlDocument): void {
     const { nodes } = this.#deps;
     const places = nodes.places().filter(({ name }) => nodes.facts(name)['supervisor'] === 'process');
-    for (const { caller, path } of places.length === 0 ? [] : callsOf(spec, blueprints)) {
+    for (const { caller, path } of places.length === 0
+      ? []
+      : callsAmong(serviceGraph({ spec, blueprints }).edges())) {
       const place = places.find((one) => runsOn(spec.services[caller] ?? { nodes: [] }, one));
       if (place === undefined) continue;
       const message = `services.${caller}: its local proxy needs systemd, but the agent on ${place.name} has "supervisor: process". Choose another node, or use { address: SERVICE } without a proxy`;

@@ -1,6 +1,6 @@
 import { getOrAdd } from '../../base/maps.js';
 import type { Blueprint } from '../blueprint/blueprint.js';
-import type { BlueprintSet } from '../blueprint/blueprint-set.js';
+import type { SpecContent } from '../blueprint/blueprint-set.js';
 import { isBalancer } from '../blueprint/kind.js';
 import { withBackendPort } from '../manifest/backend-ports.js';
 import {
@@ -12,7 +12,6 @@ import {
   runsOn,
 } from '../manifest/resolve-params.js';
 import type { BalancerParams } from '../routing/sites.js';
-import type { Spec } from '../spec/spec.js';
 import { readBalancerParams } from './read-params.js';
 
 /** A load balancer on those of its nodes that have the same parameters. */
@@ -21,12 +20,6 @@ export interface Balancer {
   readonly blueprint: Pick<Blueprint, 'name' | 'version' | 'parameters' | 'adapter'>;
   readonly nodes: readonly string[];
   readonly params: BalancerParams;
-}
-
-/** A spec with the blueprints that it uses. */
-export interface SpecContent {
-  readonly spec: Pick<Spec, 'services'>;
-  readonly blueprints: BlueprintSet;
 }
 
 /** The load balancers on these nodes. */

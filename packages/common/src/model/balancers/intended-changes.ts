@@ -1,4 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
+import type { SpecContent } from '../blueprint/blueprint-set.js';
 import type { NodePlace } from '../manifest/resolve-params.js';
 import type { IntendedChange } from '../routing/route-views.js';
 import { applicationRoutes } from '../routing/routes.js';
@@ -10,7 +11,7 @@ import {
   siteFor,
   type VirtualHost,
 } from '../routing/sites.js';
-import { balancersOf, type SpecContent } from './balancers.js';
+import { balancersOf } from './balancers.js';
 
 type Difference = Pick<IntendedChange, 'added' | 'changed' | 'removed'>;
 

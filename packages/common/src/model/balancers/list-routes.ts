@@ -1,5 +1,6 @@
 import { isMapping } from '../../base/config/is-mapping.js';
 import { getOrAdd } from '../../base/maps.js';
+import type { SpecContent } from '../blueprint/blueprint-set.js';
 import { kindOf } from '../blueprint/kind.js';
 import { schemaAt } from '../blueprint/schema-places.js';
 import { mainPort } from '../manifest/backend-ports.js';
@@ -9,7 +10,7 @@ import { applicationRoutes, type CompiledRoute } from '../routing/routes.js';
 import type { Backend, BalancerParams, TcpListener, VirtualHost } from '../routing/sites.js';
 import { hasSharedCertificate, serverWords } from '../routing/trace-request.js';
 import { backendRules, entryRules } from '../routing/trace-rules.js';
-import { balancersOf, type SpecContent } from './balancers.js';
+import { balancersOf } from './balancers.js';
 
 /** The result for a service that is no load balancer. */
 export const noRoutes: RouteList = {

@@ -1,4 +1,5 @@
 import { compareVersions } from '../../base/compare-versions.js';
+import type { Spec } from '../spec/spec.js';
 import type { Blueprint } from './blueprint.js';
 
 /** A blueprint whose template files are inlined: `checks` and each `template` is a `TemplateSource`. */
@@ -15,6 +16,12 @@ export interface BlueprintSet {
   get(nameOrNameAtVersion: string): LoadedBlueprint | undefined;
   /** All blueprints, sorted by name and version. */
   list(): readonly LoadedBlueprint[];
+}
+
+/** A spec with the blueprints that it uses. */
+export interface SpecContent {
+  readonly spec: Pick<Spec, 'services'>;
+  readonly blueprints: BlueprintSet;
 }
 
 /** Creates a set of these blueprints. If two have the same name and version, the later one is kept. */

@@ -1,7 +1,7 @@
 import { listed } from '../../base/text/listed.js';
-import type { SpecContent } from '../balancers/balancers.js';
+import type { SpecContent } from '../blueprint/blueprint-set.js';
 import { type NodePlace, runsOn } from '../manifest/resolve-params.js';
-import { callsOf } from '../references/calls.js';
+import { callsAmong, serviceGraph } from '../references/service-graph.js';
 import { dependsOn } from '../spec/service-order.js';
 import type { NodeSelector, Spec } from '../spec/spec.js';
 import { admittedCallers, firewallOf } from './reachability.js';
@@ -62,7 +62,7 @@ export function withAdmissionOrder(
     const others = services[name]?.needs?.filter((one) => one !== needed) ?? [];
     if (services[name]) services[name] = { ...services[name], needs: isSet ? [...others, needed] : others };
   };
-  const working = callsOf(before.spec, before.blueprints).filter(
+  const working = callsAmong(serviceGraph(before).edges()).filter(
     ({ caller, service }) => !steps.some(({ first, next }) => first === service && next === caller),
   );
   for (const { first, next } of steps) {

@@ -10,7 +10,7 @@ import type { CertificateContext } from '../certificates/check-certificates.js';
 import { checkPorts } from '../ports/check-ports.js';
 import { certificatePlaces, certificateUses } from '../references/certificate-references.js';
 import { secretWarnings } from '../references/secret-uses.js';
-import { serviceReferences } from '../references/service-references.js';
+import { serviceGraph } from '../references/service-graph.js';
 import { parseSpec } from '../spec/parse-spec.js';
 import { runBlueprintChecks } from '../spec-checks/blueprint-checks.js';
 import { checkSpec } from '../spec-checks/check-spec.js';
@@ -224,14 +224,10 @@ t.test("each line of a blueprint's checks is an error at its place in the spec",
     'c.yaml:10:34: services.edge.params.sites[0].backend: unknown backend "shpo.v2"; did you mean "shop.v2"?',
     'c.yaml:11:11: services.edge.params.sites[1].hosts: { certificate: shop } needs hosts',
   ]);
-  t.strictSame(
-    serviceReferences(blueprint, {
-      blueprint: 'lb',
-      nodes: 'all',
-      params: { backends: { a: { service: 'web' } } },
-    }),
-    [{ path: ['params', 'backends', 'a', 'service'], service: 'web' }],
-  );
+  const spec = parseSpec(textOf('params: { backends: { a: { service: web } } }'), 'c.yaml');
+  t.match(serviceGraph({ spec, blueprints }).from('edge', 'backend'), [
+    { path: ['params', 'backends', 'a', 'service'], to: 'web' },
+  ]);
   t.strictSame(await problemsOf(textOf('params: { port: 23 }')), [
     'c.yaml:3:3: services.edge: Sorry: no telnet',
   ]);

@@ -36,9 +36,9 @@ import { joinedTextsAmong } from '../references/joined-texts.js';
 import { signingKeyReferences } from '../references/key-references.js';
 import { isBridged, proxyTarget } from '../references/local-proxy.js';
 import { parameterMistakes } from '../references/parameters.js';
-import { pooledMainPorts } from '../references/pools.js';
+import { pooledMainPorts, speaksHttp } from '../references/pool-ports.js';
 import { proxyTls } from '../references/proxy-tls.js';
-import { speaksHttp } from '../references/speaks-http.js';
+import { serviceGraph } from '../references/service-graph.js';
 import { healthHeaders, proxiedSites } from '../routing/forwarding.js';
 import type { BalancerParams } from '../routing/sites.js';
 import { secretReferences } from '../secrets/references.js';
@@ -48,7 +48,7 @@ import { mayOverflowTags } from '../template/service-tags.js';
 import { awaitedTasks } from './awaited-tasks.js';
 import { compileSteps, withoutUnusedPrograms } from './compile-steps.js';
 import { placementOfService } from './placement.js';
-import { proxiesOf, usersByService, usesProxies } from './proxies.js';
+import { proxiesOf, usesProxies } from './proxies.js';
 import { firewallOf } from './reachability.js';
 
 /** The input for a manifest. */
@@ -78,7 +78,9 @@ export function compileManifest(sources: ManifestSources, known: ServiceEntries 
   const problems: Problem[] = [];
   const services: ManifestService[] = [];
   // Other nodes don't need it, and keep their content hash.
-  const users = mayOverflowTags(servicesOn(spec, node)) ? usersByService(spec, blueprints) : undefined;
+  const marksPooled = mayOverflowTags(servicesOn(spec, node));
+  const isPooled = (name: string): boolean =>
+    marksPooled && serviceGraph(sources).to(name, 'backend', 'call').length > 0;
   let balancers: readonly BalancerParams[] | undefined;
   const forwardedTo = (service: string) => {
     balancers ??= balancerParamsOf(sources);
@@ -93,7 +95,7 @@ export function compileManifest(sources: ManifestSources, known: ServiceEntries 
       continue;
     }
     // Whether it awaits another service's tasks depends on more of the node.
-    const key = `${placementOfService(name, service, node)} ${users?.has(name)} ${service.extends && node.name}`;
+    const key = `${placementOfService(name, service, node)} ${isPooled(name)} ${service.extends && node.name}`;
     const entry = known.get(key);
     if (entry !== undefined) {
       services.push(entry);
@@ -132,7 +134,7 @@ export function compileManifest(sources: ManifestSources, known: ServiceEntries 
       ...compileLogPolicy(name, service, secrets, problems),
       ...(forwarded.length > 0 && { forwarded }),
       ...(tasks.length > 0 && { tasks, ...(blueprint.tasks && { taskRunner: blueprint.tasks }) }),
-      ...(proxies === undefined && users?.has(name) ? { pooled: true as const } : {}),
+      ...(proxies === undefined && isPooled(name) ? { pooled: true as const } : {}),
     };
     if (problems.length > 0) continue;
     const complete = withModel(compiled);

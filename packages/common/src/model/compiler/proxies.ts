@@ -1,11 +1,11 @@
 import { formatPath } from '../../base/config/describe-mistake.js';
 import { meantOrKnown } from '../../base/config/nearest.js';
 import { memoizeByIdentity } from '../../base/memoize.js';
+import { reachable } from '../../base/reachable.js';
 import type { Blueprint } from '../blueprint/blueprint.js';
 import type { BlueprintSet } from '../blueprint/blueprint-set.js';
-import { callsOf } from '../references/calls.js';
-import { serviceReferences } from '../references/service-references.js';
-import type { NodeSelector, ServiceSpec, Spec } from '../spec/spec.js';
+import { serviceGraph } from '../references/service-graph.js';
+import type { NodeSelector, Spec } from '../spec/spec.js';
 import { usesVariable } from '../template/uses-variable.js';
 
 /**
@@ -21,53 +21,26 @@ export const usesProxies: (blueprint: Blueprint) => boolean = memoizeByIdentity(
  * parameters.
  */
 export function proxiesOf(service: string, spec: Spec, blueprints: BlueprintSet): NodeSelector[] {
-  const targets = Object.entries(spec.services).map(([name, other]) => {
-    const blueprint = blueprints.get(other.blueprint);
-    const references = blueprint === undefined ? [] : serviceReferences(blueprint, other);
-    return { name, nodes: other.nodes, targets: references.map((reference) => reference.service) };
-  });
-  const reached = new Set([service]);
-  const found = new Set<(typeof targets)[number]>();
-  // The loop also visits entries that are added to the set.
-  for (const target of reached) {
-    for (const other of targets.filter((one) => one.targets.includes(target))) {
-      found.add(other);
-      reached.add(other.name);
-    }
-  }
+  const graph = serviceGraph({ spec, blueprints });
+  const sendersOf = (name: string): string[] => graph.to(name, 'backend').map(({ from }) => from);
+  const found = new Set(reachable(sendersOf(service), sendersOf));
   // In the spec's order: a manifest's hash depends on it.
-  const selectors = targets.filter((one) => found.has(one)).map(({ nodes }) => nodes);
+  const selectors = Object.entries(spec.services).flatMap(([name, { nodes }]) =>
+    found.has(name) ? [nodes] : [],
+  );
   const distinct = new Map(selectors.map((nodes) => [JSON.stringify(nodes), nodes]));
   return [...distinct.values()];
-}
-
-/** The services that have a pool of a service, such as its load balancers and callers, by the name of that service. */
-export function usersByService(
-  spec: Pick<Spec, 'services'>,
-  blueprints: BlueprintSet,
-): ReadonlyMap<string, readonly ServiceSpec[]> {
-  const users = new Map<string, ServiceSpec[]>();
-  for (const user of Object.values(spec.services)) {
-    const blueprint = blueprints.get(user.blueprint);
-    for (const { service } of blueprint === undefined ? [] : serviceReferences(blueprint, user))
-      users.set(service, [...(users.get(service) ?? []), user]);
-  }
-  for (const { caller, service } of callsOf(spec, blueprints))
-    users.set(service, [users.get(service) ?? [], spec.services[caller] ?? []].flat());
-  return users;
 }
 
 /** Warnings about parameters that refer to unknown services. */
 export function unknownServiceWarnings(spec: Spec, blueprints: BlueprintSet): string[] {
   const names = Object.keys(spec.services);
-  return Object.entries(spec.services).flatMap(([name, service]) => {
-    const blueprint = blueprints.get(service.blueprint);
-    if (blueprint === undefined) return [];
-    return serviceReferences(blueprint, service)
-      .filter((reference) => !names.includes(reference.service))
-      .map(({ path, service: unknown }) => {
-        const where = formatPath(['services', name, ...path]);
-        return `${where}: unknown service "${unknown}"${meantOrKnown(unknown, names)}`;
-      });
-  });
+  const warnings = serviceGraph({ spec, blueprints })
+    .edges('backend')
+    .filter(({ to }) => !Object.hasOwn(spec.services, to))
+    .map(({ from, to, path }) => {
+      const where = formatPath(['services', from, ...path]);
+      return `${where}: unknown service "${to}"${meantOrKnown(to, names)}`;
+    });
+  return [...new Set(warnings)];
 }

@@ -1,12 +1,13 @@
 import { listed } from '../../base/text/listed.js';
-import type { SpecContent } from '../balancers/balancers.js';
-import type { BlueprintSet } from '../blueprint/blueprint-set.js';
+import type { BlueprintSet, SpecContent } from '../blueprint/blueprint-set.js';
 import { kindOf } from '../blueprint/kind.js';
+import type { BlueprintKind } from '../kinds/blueprint-kinds.js';
 import { mainPort } from '../manifest/backend-ports.js';
 import type { ManifestFirewall } from '../manifest/manifest.js';
 import { type NodePlace, paramLayers, runsOn } from '../manifest/resolve-params.js';
-import { addressReferences } from '../references/address-references.js';
-import { knownPoolsOf, type Pool } from '../references/pools.js';
+import type { Pool } from '../references/pools.js';
+import type { Edge } from '../references/service-edges.js';
+import { poolsAmong, serviceGraph } from '../references/service-graph.js';
 import type { Spec } from '../spec/spec.js';
 import { withNeed } from './spec-edits.js';
 
@@ -17,41 +18,25 @@ export interface ReachabilityMistake {
   readonly message: string;
 }
 
-/** A service that connects to another one itself. */
-interface Use {
-  readonly caller: string;
-  readonly service: string;
-  /** Undefined: the spec doesn't say. */
-  readonly port: number | undefined;
-}
-
 type Services = Pick<Spec, 'services'>;
 
-/** Each node's manifest asks for them. */
-const knownUses = new WeakMap<Spec['services'], readonly Use[]>();
-
 function poolsFor(service: string, spec: Services, blueprints: BlueprintSet): Pool[] {
-  const pools = knownPoolsOf(spec, blueprints);
-  return pools.filter((pool) => pool.service === service && pool.balancer !== service && !pool.isCall);
+  const edges = serviceGraph({ spec, blueprints }).to(service, 'backend');
+  return poolsAmong(edges).filter(({ balancer }) => balancer !== service);
 }
 
-function usesOf(service: string, spec: Services, blueprints: BlueprintSet): Use[] {
-  const uses =
-    knownUses.get(spec.services) ??
-    Object.entries(spec.services).flatMap(([caller, one]): Use[] => {
-      const referred = addressReferences(one, blueprints).map(({ name, key, via, options }) => {
-        const port =
-          key === 'address' || via ? (options?.port ?? mainPort(spec, name, blueprints)) : undefined;
-        return { caller, service: name, port };
-      });
-      const isClient = ['key-value-client', 'directory-client'].includes(
-        kindOf(blueprints.get(one.blueprint)),
-      );
-      const named = isClient ? paramLayers(one).map(({ params }) => String(params['service'])) : [];
-      return [...referred, ...named.map((name) => ({ caller, service: name, port: undefined }))];
-    });
-  knownUses.set(spec.services, uses);
-  return uses.filter((use) => use.service === service);
+/** Blueprints that connect to the service that their parameter `service` names. */
+const clientKinds: readonly BlueprintKind[] = ['key-value-client', 'directory-client'];
+
+/** The edges by which other services connect to this one themselves. */
+function usesOf(service: string, spec: Services, blueprints: BlueprintSet): Edge[] {
+  const isClient = (name: string): boolean =>
+    clientKinds.includes(kindOf(blueprints.get(spec.services[name]?.blueprint ?? '')));
+  return serviceGraph({ spec, blueprints })
+    .to(service)
+    .filter(
+      ({ from, path, reference }) => reference !== undefined || (path.at(-1) === 'service' && isClient(from)),
+    );
 }
 
 function closedServices({ services }: Spec): string[] {
@@ -69,7 +54,7 @@ export function admittedCallers(
   isOpen = false,
 ): string[] {
   const uses = isOpen || admits(spec, service, 'callers') ? usesOf(service, spec, blueprints) : [];
-  return [...new Set(uses.map(({ caller }) => caller))];
+  return [...new Set(uses.map(({ from }) => from))];
 }
 
 /** What `reachableFrom` means for the nodes of a service. Undefined: its ports are open. */
@@ -89,7 +74,7 @@ export function firewallOf(
     if (Number(params['surgePort']) > 0) ports.add(Number(params['surgePort']));
   // Peers may replicate through the port that clients use.
   const peers = blueprints.get(own.blueprint)?.peers === undefined ? [] : [service];
-  const clients = [...pools.map(({ balancer }) => balancer), ...uses.map(({ caller }) => caller)];
+  const clients = [...pools.map(({ balancer }) => balancer), ...uses.map(({ from }) => from)];
   const services = [...new Set([...clients, ...peers])].sort();
   return {
     ports: [...ports].sort((a, b) => a - b),
@@ -132,7 +117,7 @@ export function reachabilityMistakes(
       const refused = clients.filter(([name, port = 0]) => !admitted.includes(name) && ports.includes(port));
       return listed([...new Set(refused.map(([name]) => name))], 5);
     };
-    const callers = lockedOut(usesOf(service, spec, blueprints).map(({ caller, port }) => [caller, port]));
+    const callers = lockedOut(usesOf(service, spec, blueprints).map(({ from, port }) => [from, port]));
     const balancers = lockedOut(
       poolsFor(service, spec, blueprints).map(({ balancer, port }) => [balancer, port]),
     );

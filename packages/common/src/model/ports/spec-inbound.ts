@@ -5,8 +5,8 @@ import type { BlueprintKind } from '../kinds/blueprint-kinds.js';
 import { mainPort, withBackendPort } from '../manifest/backend-ports.js';
 import { resolveEachLayer, resolveParams, runsOn } from '../manifest/resolve-params.js';
 import { addressReferences } from '../references/address-references.js';
-import { callsOf } from '../references/calls.js';
 import { isBridged, proxyTarget } from '../references/local-proxy.js';
+import { callsAmong, serviceGraph } from '../references/service-graph.js';
 import type { ServiceSpec, Spec } from '../spec/spec.js';
 import { type InboundPort, inboundPorts } from './inbound-ports.js';
 import { type NodeWithAddress, SpecPorts } from './spec-ports.js';
@@ -75,7 +75,7 @@ export function specInbound(
       );
       return [...new Set(ports)].map((port) => ({ port, from: addresses, fromEach: true }));
     });
-  const calls = callsOf(spec, blueprints);
+  const calls = callsAmong(serviceGraph({ spec, blueprints }).edges());
   return async (host) => {
     const found: InboundPort[] = [];
     for (const { name, service, blueprint, addresses, ports } of services) {

@@ -8,7 +8,7 @@ import { runBlueprintChecks } from '../spec-checks/blueprint-checks.js';
 import { callWarnings } from '../spec-checks/call-warnings.js';
 import { checkSpec } from '../spec-checks/check-spec.js';
 import { withImpliedNeeds } from './address-references.js';
-import { poolsOf } from './pools.js';
+import { poolsAmong, serviceGraph } from './service-graph.js';
 
 const blueprints = await loadBlueprints([builtinBlueprintsDir()]);
 const at = (name: string) => ({ name, site: 's', lacksSystemd: name === 'bare' });
@@ -49,7 +49,7 @@ t.test('a call has a pool and names no nodes, so that scaling its service change
   ]);
   t.equal(first?.addresses, undefined);
   t.strictSame(needs, { shop: ['api'], api: [] });
-  t.match(poolsOf(spec, blueprints), [
+  t.match(poolsAmong(serviceGraph({ spec, blueprints }).edges()), [
     { balancer: 'shop', service: 'api', port: 8080, protocol: 'http', isCall: true },
     { balancer: 'shop', service: 'api', port: 9090, protocol: 'tcp', isCall: true },
   ]);

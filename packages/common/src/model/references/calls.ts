@@ -22,16 +22,6 @@ export function callOf(
   return port === undefined ? undefined : { ...options, path, service: name, port };
 }
 
-/** The calls of all services, one for each reference. Paths are within the caller: `['params', 'url']`. */
-export function callsOf(spec: Pick<Spec, 'services'>, blueprints: BlueprintSet): Call[] {
-  return Object.entries(spec.services).flatMap(([caller, service]) =>
-    addressReferences(service, blueprints).flatMap((reference) => {
-      const call = callOf(reference, spec, blueprints);
-      return call === undefined ? [] : { ...call, caller };
-    }),
-  );
-}
-
 /** The name under which a node counts the calls of a link. No service has such a name. */
 export function callName(caller: string, service: string): string {
   return `${caller}>${service}`;

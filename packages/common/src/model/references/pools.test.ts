@@ -1,6 +1,8 @@
 import t from 'tap';
 import { builtinBlueprintsDir, compileManifest, loadBlueprints, parseSpec, type Spec } from '../../index.js';
-import { backendPortWarnings, poolsOf, routesOf } from './pools.js';
+import { backendPortWarnings } from './pool-ports.js';
+import { routesOf } from './pools.js';
+import { poolsAmong, serviceGraph } from './service-graph.js';
 
 const blueprints = await loadBlueprints([builtinBlueprintsDir()]);
 
@@ -11,6 +13,8 @@ function spec(balancer: object, web: object = { params: { listenPort: 8080 } }):
   };
   return parseSpec(JSON.stringify({ cluster: 'c', services }), 'cluster.yaml');
 }
+
+const poolsOf = (spec: Spec) => poolsAmong(serviceGraph({ spec, blueprints }).edges());
 
 function backendPort(of: Spec): unknown {
   const node = { name: 'one', site: 'here' };
@@ -46,11 +50,11 @@ t.test('pools and routes follow from the parameters', (t) => {
     sites: [{ hosts: ['*.shop.example'], redirect: '/a', routes: [{ path: '/a', split: { shop: 100 } }] }],
     tcp: [{ listenPort: 3, backend: 'raw' }],
   };
-  t.strictSame(poolsOf(spec(params), blueprints), [
+  t.strictSame(poolsOf(spec(params)), [
     { balancer: 'lb', service: 'web', port: 1, protocol: 'https', isSticky: true },
     { balancer: 'lb', service: 'web', port: 2, protocol: 'tcp', isSticky: false },
   ]);
-  t.match(poolsOf(spec({ service: 'web', preferSite: true }), blueprints), [{ prefersSite: true }]);
+  t.match(poolsOf(spec({ service: 'web', preferSite: true })), [{ prefersSite: true }]);
   t.same(
     routesOf(params).map(({ host, path }) => host + path),
     ['www.shop.example/a', 'www.shop.example/'],

@@ -1,14 +1,15 @@
 import { formatPath } from '../../base/config/describe-mistake.js';
 import { listed } from '../../base/text/listed.js';
-import { balancersOf, type SpecContent } from '../balancers/balancers.js';
+import { balancersOf } from '../balancers/balancers.js';
 import { guardsOfService } from '../balancers/rule-bypasses.js';
+import type { SpecContent } from '../blueprint/blueprint-set.js';
 import { isBalancer } from '../blueprint/kind.js';
 import { admittedCallers } from '../compiler/reachability.js';
 import { type NodePlace, runsOn } from '../manifest/resolve-params.js';
 import { isExposed } from '../ports/inbound-ports.js';
 import { SpecPorts } from '../ports/spec-ports.js';
 import { addressReferences } from '../references/address-references.js';
-import { callsOf } from '../references/calls.js';
+import { callsAmong, serviceGraph } from '../references/service-graph.js';
 
 /** A node, as far as these warnings depend on it. */
 export interface CallingNode extends NodePlace {
@@ -44,7 +45,10 @@ function nodesOf<Node extends NodePlace>(
 async function loopbackWarnings(content: SpecContent, nodes: readonly NodePlace[]): Promise<string[]> {
   const { spec, blueprints } = content;
   const links = new Map(
-    callsOf(spec, blueprints).map((one) => [[one.caller, one.service, one.port].join(), one]),
+    callsAmong(serviceGraph({ spec, blueprints }).edges()).map((one) => [
+      [one.caller, one.service, one.port].join(),
+      one,
+    ]),
   );
   const warnings: string[] = [];
   for (const { caller, service, port } of links.values()) {

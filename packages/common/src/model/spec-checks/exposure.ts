@@ -1,14 +1,13 @@
 import { isPublicAddress } from '../../base/public-address.js';
 import { listed } from '../../base/text/listed.js';
-import type { SpecContent } from '../balancers/balancers.js';
+import type { SpecContent } from '../blueprint/blueprint-set.js';
 import { kindOf } from '../blueprint/kind.js';
 import { firewallOf } from '../compiler/reachability.js';
 import type { BlueprintKind } from '../kinds/blueprint-kinds.js';
 import { runsOn } from '../manifest/resolve-params.js';
 import { exposedPorts } from '../ports/inbound-ports.js';
 import { type NodeWithAddress, SpecPorts } from '../ports/spec-ports.js';
-import { addressReferences, isCall } from '../references/address-references.js';
-import { knownPoolsOf } from '../references/pools.js';
+import { poolsAmong, serviceGraph } from '../references/service-graph.js';
 
 /** One service connects to another, or its nodes to each other. */
 export interface ServiceLink {
@@ -30,16 +29,13 @@ const kindsWithTls: readonly BlueprintKind[] = ['sql-database', 'directory-serve
 const isPublic = ({ address = '' }: NodeWithAddress): boolean => isPublicAddress(address);
 
 function linksOf({ spec, blueprints }: SpecContent): (ServiceLink & { readonly hasTls: boolean })[] {
-  const pools = knownPoolsOf(spec, blueprints).map(({ balancer, service, protocol }) => ({
+  const graph = serviceGraph({ spec, blueprints });
+  const pools = poolsAmong(graph.edges()).map(({ balancer, service, protocol }) => ({
     from: balancer,
     to: service,
     hasTls: protocol === 'https',
   }));
-  const addresses = Object.entries(spec.services).flatMap(([from, service]) =>
-    addressReferences(service, blueprints)
-      .filter((one) => !isCall(one, spec, blueprints))
-      .map(({ name }) => ({ from, to: name, hasTls: false })),
-  );
+  const addresses = graph.edges('address').map(({ from, to }) => ({ from, to, hasTls: false }));
   return [...pools, ...addresses].map((link) => {
     const kind = kindOf(blueprints.get(spec.services[link.to]?.blueprint ?? ''));
     return { ...link, hasTls: link.hasTls || kindsWithTls.includes(kind) };

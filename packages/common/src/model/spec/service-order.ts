@@ -1,3 +1,4 @@
+import { reachable } from '../../base/reachable.js';
 import type { ServiceSpec } from './spec.js';
 
 type Services = Readonly<Record<string, Pick<ServiceSpec, 'needs'>>>;
@@ -44,8 +45,5 @@ export function needsCycle(services: Services): string[] | undefined {
 
 /** Whether a service is `other`, or needs it directly or through others. */
 export function dependsOn(services: Services, name: string, other: string): boolean {
-  const found = new Set([name]);
-  // The loop also visits entries that are added to the set.
-  for (const one of found) for (const needed of services[one]?.needs ?? []) found.add(needed);
-  return found.has(other);
+  return reachable([name], (one) => services[one]?.needs ?? []).includes(other);
 }

@@ -1,4 +1,4 @@
-import { isRolloutEnded, ShoalError } from '@shoal/common';
+import { awaitedServices, isRolloutEnded, ShoalError } from '@shoal/common';
 import type { RevisionContent } from '../../records/manifests/manifests.js';
 import type { Head } from '../../records/manifests/revisions.js';
 import { baseRevision } from '../../records/manifests/revisions.js';
@@ -26,7 +26,7 @@ export async function placeRollout(
   const running = current.filter(({ status }) => !isRolloutEnded(status));
   const { services, isWhole } = await changes.ownership(content, begun.policy.only);
   const contents = head.active === 0 ? [content] : [content, await manifests.content(head.active)];
-  const owning = { ...begun, services, needs: changes.awaited(services, contents) };
+  const owning = { ...begun, services, needs: awaitedServices(services, contents) };
   // Before the first success, or after a recovery, nodes have no base that exceptions could refer to.
   if (head.active === 0 || targets.all.some(({ revision }) => revision === 0)) {
     const all = [...new Set([...services, ...running.flatMap((one) => one.services)])].sort();

@@ -3,9 +3,10 @@ import {
   gateDefaults,
   type PlanGate,
   parseDuration,
-  poolsOf,
+  poolsAmong,
   type RolloutPolicy,
   type Spec,
+  serviceGraph,
   type UnwatchedService,
   type WatchedService,
 } from '@shoal/common';
@@ -35,13 +36,14 @@ export function planWatch(
   const watched: WatchedService[] = [];
   const unwatched: UnwatchedService[] = [];
   if (planGate(rollout).observeMs === 0) return { watched, unwatched };
-  const pooled = poolsOf({ services }, blueprints).filter(({ protocol }) => protocol !== 'tcp');
+  const graph = serviceGraph({ spec: { services }, blueprints });
   for (const [service, { blueprint }] of Object.entries(services)) {
     const changed = nodes.filter((node) => node.services.includes(service));
     if (changed.length === 0) continue;
     const { logs = [] } = blueprints.get(blueprint) ?? {};
     const isSeen =
-      logs.some(({ traffic }) => traffic !== undefined) || pooled.some((pool) => pool.service === service);
+      logs.some(({ traffic }) => traffic !== undefined) ||
+      poolsAmong(graph.to(service)).some(({ protocol }) => protocol !== 'tcp');
     if (isSeen) watched.push(...byTime(service, changed, rollout));
     else unwatched.push({ service, why: 'untold' });
   }

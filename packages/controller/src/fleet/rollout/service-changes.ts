@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { Spec } from '@shoal/common';
-import { addressReferences, isCall, isRolloutEnded, poolsOf, ShoalError } from '@shoal/common';
+import { dependenciesOf, isRolloutEnded, ShoalError } from '@shoal/common';
 import type { CompiledManifest } from '../../records/manifests/compiler.js';
 import type { Manifests, NodePlace, RevisionContent } from '../../records/manifests/manifests.js';
 import type { ServiceRevisions } from '../../records/manifests/mixed-manifests.js';
@@ -131,28 +131,6 @@ export class ServiceChanges {
     return [...new Set(found)].filter((name) => !owned.includes(name));
   }
 
-  /** What these services need or send requests to, in any of these specs. */
-  needs(services: readonly string[], contents: readonly RevisionContent[]): string[] {
-    const found = contents.flatMap(({ spec, blueprints }) => [
-      ...services.flatMap((name) => entryOf(spec.services, name)?.needs ?? []),
-      ...poolsOf(spec, blueprints).flatMap(({ balancer, service }) =>
-        services.includes(balancer) ? service : [],
-      ),
-    ]);
-    return [...new Set(found)].filter((name) => !services.includes(name)).sort();
-  }
-
-  /**
-   * The same without the services that they only call through a local proxy, in each of these specs. A proxy follows a
-   * release as a load balancer does, but a new call has to wait for its service.
-   */
-  awaited(services: readonly string[], contents: readonly RevisionContent[]): string[] {
-    const found = services.flatMap((name) =>
-      this.needs([name], contents).filter((needed) => !contents.every((one) => onlyCalls(name, needed, one))),
-    );
-    return [...new Set(found)].filter((name) => !services.includes(name)).sort();
-  }
-
   /** Whether a queued revision contains or relies on something that a failed rollout had changed. */
   async reliesOn(queued: RolloutState, failed: RolloutState): Promise<boolean> {
     const { manifests, nodes } = this.#deps;
@@ -175,8 +153,8 @@ export class ServiceChanges {
     const [own, theirs] = [queued.services, failed.services];
     const links = (content: RevisionContent): string =>
       [
-        ...this.needs(own, [content]).filter((name) => theirs.includes(name)),
-        ...this.needs(theirs, [content]).filter((name) => own.includes(name)),
+        ...dependenciesOf(own, content).filter((name) => theirs.includes(name)),
+        ...dependenciesOf(theirs, content).filter((name) => own.includes(name)),
       ].join();
     return links(await manifests.content(failed.from)) !== links(await manifests.content(queued.revision));
   }
@@ -256,17 +234,6 @@ export class ServiceChanges {
       at: (place) => manifests.at(place, revision),
     };
   }
-}
-
-function onlyCalls(
-  caller: string,
-  service: string,
-  { spec, written = spec, blueprints }: RevisionContent,
-): boolean {
-  const own = entryOf(written.services, caller);
-  if (own === undefined || own.needs?.includes(service)) return false;
-  const references = addressReferences(own, blueprints).filter(({ name }) => name === service);
-  return references.length > 0 && references.every((one) => isCall(one, spec, blueprints));
 }
 
 /** The revision whose spec runs or is being rolled out; 0: none. */

@@ -5,6 +5,7 @@ import {
   kindOfService,
   type ManifestService,
   messageOf,
+  reachable,
 } from '@shoal/common';
 import { hasData, type NodeChange, touchedOn } from './after-end.js';
 
@@ -74,15 +75,12 @@ function newMigration(
 
 /** The data of an application, or of what it refers to, directly or through others. */
 async function reachableData(application: string, sources: DataSources): Promise<string | undefined> {
-  const reached = new Set([application]);
-  // The loop also visits entries that are added to the set.
-  for (const name of reached) {
-    for (const other of sources.references(name)) reached.add(other);
-    for (const { service } of sources.instances(name))
-      for (const address of service?.addresses ?? []) reached.add(address.service);
-  }
+  const reached = reachable([application], (name) => [
+    ...sources.references(name),
+    ...sources.instances(name).flatMap(({ service }) => service?.addresses?.map((one) => one.service) ?? []),
+  ]);
   // The name of a database explains more than the variable that leads to it.
-  for (const name of [...reached].reverse()) {
+  for (const name of reached.reverse()) {
     const found = await ownData(name, sources);
     if (found !== undefined)
       return name === application ? `${name} ${found}` : `${application} refers to ${name}, which ${found}`;

@@ -145,7 +145,9 @@ export class CallerWatch {
     const all = [...this.#watched.values()];
     const unclear = all.filter(({ judgment }) => judgment.verdict === 'unclear').map(({ name }) => name);
     // A gateway that fails for a reason of its own passes that on.
-    const blamed = all.filter(({ name }) => !topology.needs(name).some((one) => unclear.includes(one)));
+    const blamed = all.filter(
+      ({ name }) => !topology.graph.allDependencies(name).some((one) => unclear.includes(one)),
+    );
     const warnings: string[] = [];
     let finding: Finding | undefined;
     for (const one of all) {

@@ -62,7 +62,7 @@ export async function findCallerCause(
   const { nodes, questions, topology, isChanging, now } = deps;
   const { service, since, isAiling } = trouble;
   if (isChanging(service, since)) return 'it is being changed too';
-  const needs = topology.needs(service);
+  const needs = topology.graph.allDependencies(service);
   const senders = topology.httpPools(service).map(({ balancer }) => balancer);
   const other = [...needs, ...senders].find((name) => name !== changed && isChanging(name, since));
   if (other !== undefined) return `${other} is being changed too`;
@@ -89,12 +89,12 @@ async function faultInNeeds(
 ): Promise<string | undefined> {
   const { nodes, questions, topology } = deps;
   const { service, since, rules } = trouble;
-  for (const needed of topology.needs(service).filter((name) => name !== changed)) {
+  for (const needed of topology.graph.allDependencies(service).filter((name) => name !== changed)) {
     const names = topology.nodesOf(needed, nodes.places()).map(({ name }) => name);
     const silent = await Promise.all(
       names.slice(0, mostAsked).map(async (name) => !(await questions.answers(name))),
     );
-    const isAffected = topology.needs(needed).includes(changed);
+    const isAffected = topology.graph.allDependencies(needed).includes(changed);
     for (const [index, name] of names.entries()) {
       if (isAffected && !silent[index]) continue;
       const fault = silent[index] ? "doesn't answer" : faultOf(nodes.view(name), needed, since);

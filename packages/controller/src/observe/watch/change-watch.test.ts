@@ -25,7 +25,7 @@ async function wasServingWell(
         return { windows: new Map(periods.map(({ node }) => [node, window])) };
       },
     },
-    topology: { content: { spec: {} }, httpPools: () => [], needs: () => [] },
+    topology: { content: { spec: {} }, httpPools: () => [], graph: { allDependencies: () => [] } },
     ...{ changed: [], rehearsals: [], intended: [], strictness: {} },
     rollouts: { newest: { revision: 2 } },
     goodUntil: new Map([['a', goodUntil]]),
@@ -51,7 +51,11 @@ t.test('a node gets the requests of those that passed before it, unless it is th
   const deps = {
     nodes: { place: () => ({}), connection: () => null, measured: () => ({ evidence, services: [] }) },
     questions: { atBalancers: async () => undefined, atNodes: async () => ({ windows: new Map() }) },
-    topology: { content: { spec: {} }, httpPools: () => [], needs: () => [], pools: [] },
+    topology: {
+      content: { spec: {} },
+      httpPools: () => [],
+      graph: { allDependencies: () => [], to: () => [] },
+    },
     ...{ changed: [], rehearsals: [], intended: [], strictness: {}, goodUntil: new Map() },
     rollouts: { newest: { revision: 2 } },
     now: () => startedAt,

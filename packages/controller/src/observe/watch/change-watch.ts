@@ -348,7 +348,7 @@ export class ChangeWatch {
       const own = reported.find((one) => one.service === service);
       const isNewBackend =
         status === 'offered' &&
-        topology.pools.some((pool) => pool.service === service) &&
+        topology.graph.to(service).some(({ pool }) => pool !== undefined) &&
         (previous === 0 || !this.#servicesAt(node, state.from)?.some(({ name }) => name === service));
       return {
         node,

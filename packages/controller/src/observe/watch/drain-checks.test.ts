@@ -42,7 +42,7 @@ function cluster(services: Record<string, Service>) {
   );
   const topology = {
     content: { spec: { services }, blueprints },
-    pools: [{ balancer: 'lb', service: 'web' }],
+    graph: { to: (name: string) => (name === 'web' ? [{ kind: 'backend', pool: { balancer: 'lb' } }] : []) },
     nodesOf: () => places,
   };
   const checks = new DrainChecks({

@@ -98,7 +98,7 @@ export async function inspectInstance(
     : questions.atNodes(service, moved));
   await askBaselines(service, instances, isPooled, deps);
   // Also those that the rollout changes: a primary hands over before each restart, even for a good change.
-  const needed = topology.needs(service);
+  const needed = topology.graph.allDependencies(service);
   const causes: (string | undefined)[] = [];
   for (const instance of instances) {
     const { node, before, isFresh } = instance;

@@ -1,3 +1,4 @@
+import type { Pool } from '@shoal/common';
 import t from 'tap';
 import { askPools, balancerUsage, checkDrain, PoolJoins, type PoolNodes } from './pool-membership.js';
 import type { Topology } from './topology.js';
@@ -49,11 +50,14 @@ function cluster(balancers: Record<string, Balancer>, draining: string[] = [], h
       return agent === 'offline' ? null : { ask: { pool } };
     },
   } as unknown as PoolNodes;
-  const pools: object[] = [{ balancer: 'lb', service: 'web', port: 80 }];
+  const pools: Partial<Pool>[] = [{ balancer: 'lb', service: 'web', port: 80 }];
   if (Object.values(balancers).some(({ calls }) => calls))
     pools.push({ balancer: 'shop', service: 'web', port: 80, isCall: true });
+  const edges = pools.map((pool) => ({ kind: pool.isCall ? 'call' : 'backend', pool }));
+  const to = (name: string, only?: string) =>
+    edges.filter(({ kind, pool }) => pool.service === name && kind === (only ?? kind));
   const topology = {
-    pools,
+    graph: { to },
     httpPools: () => pools,
     nodesOf: () => places,
     timeouts: () => [{ readMs: 90_000 }],

@@ -9,6 +9,7 @@ import {
   listed,
   type OpenRequestsView,
   parseAddress,
+  poolsAmong,
   type ReceivedResponse,
 } from '@shoal/common';
 import type { Nodes } from '../../fleet/nodes/nodes.js';
@@ -53,7 +54,7 @@ export async function askPools(
   // A node's load balancers share their pools. Each proxy has its own.
   const questions = new Map<string, { node: string; names: string[]; isCall: true | undefined }>();
   for (const topology of topologies)
-    for (const { balancer, isCall } of topology.pools.filter((pool) => pool.service === service))
+    for (const { balancer, isCall } of poolsAmong(topology.graph.to(service)))
       for (const { name: node } of topology.nodesOf(balancer, nodes.places())) {
         const key = isCall ? `${node} ${balancer}` : node;
         const names = [...new Set([balancer, ...(questions.get(key)?.names ?? [])])];
@@ -144,8 +145,7 @@ export async function checkDrain(
   const hasRemoved = ({ node, reason, members, isChanging }: PoolMembership): boolean =>
     reason === '' && members.length === 0 && (!isChanging || node === backend);
   const timeouts = topologies.flatMap((topology) => topology.timeouts(service));
-  if (topologies.some(({ pools }) => pools.some((pool) => pool.service === service && pool.isCall)))
-    timeouts.push(callTimeouts);
+  if (topologies.some(({ graph }) => graph.to(service, 'call').length > 0)) timeouts.push(callTimeouts);
   const isCounted = (pool: PoolMembership): boolean =>
     pool.idleConnections !== undefined && !(pool.members.length > 0 && !isHeld && canReport(pool));
   const holdsMs = timeouts.flatMap(({ holdMs }) => holdMs ?? []);

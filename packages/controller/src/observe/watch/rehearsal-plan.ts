@@ -1,9 +1,11 @@
 import { isDeepStrictEqual } from 'node:util';
 import {
+  callsAmong,
   isBalancer,
   isBelowAny,
   isHashedFile,
   type PopularPath__Output,
+  poolsAmong,
   type Rehearsal__Output,
   resolveEachLayer,
   rolloutSettings,
@@ -47,9 +49,9 @@ export function planRehearsal(
   const blueprint = own && blueprints.get(own.blueprint);
   if (!enabled || isGateOff(settings) || own === undefined || blueprint === undefined) return undefined;
   // A call without a protocol may be plain TCP.
-  const calls = next
-    .calls(service)
-    .filter(({ protocol }) => (protocol ? protocol === 'http' : clients.speakHttp));
+  const calls = callsAmong(next.graph.to(service)).filter(({ protocol }) =>
+    protocol ? protocol === 'http' : clients.speakHttp,
+  );
   const pools = next
     .httpPools(service)
     .filter(({ isCall, port }) => !isCall || calls.some((call) => call.port === port));
@@ -58,8 +60,7 @@ export function planRehearsal(
   const isPrivate = blueprint.health === undefined || names.includes('health');
   if (backendPorts.length === 0 && isPrivate && !names.some((name) => /^https?$/.test(name)))
     return undefined;
-  const hasRoutes =
-    isBalancer(blueprint) || next.pools.some(({ balancer, isCall }) => balancer === service && !isCall);
+  const hasRoutes = isBalancer(blueprint) || poolsAmong(next.graph.from(service, 'backend')).length > 0;
   const healthHost = own.params?.['healthHost'];
   const calledHost = calls.map(({ hostHeader, tls }) => hostHeader ?? tls?.serverName).find(Boolean);
   const usualHost = (typeof healthHost === 'string' && healthHost) || clients.host || calledHost;
@@ -116,10 +117,10 @@ function awaitsBackends(balancer: string, old: Topology, next: Topology): boolea
     const { nodes, params = {} } = topology.service(name) ?? {};
     return [nodes, Object.entries(params).filter(([key]) => /port/i.test(key))];
   };
-  return next.pools.some(
+  const before = poolsAmong(old.graph.from(balancer));
+  return poolsAmong(next.graph.from(balancer)).some(
     (pool) =>
-      pool.balancer === balancer &&
-      !old.pools.some((had) => isDeepStrictEqual(had, pool)) &&
+      !before.some((had) => isDeepStrictEqual(had, pool)) &&
       !isDeepStrictEqual(placeOf(old, pool.service), placeOf(next, pool.service)),
   );
 }

@@ -1,6 +1,5 @@
 import { parseSpec } from '@shoal/common';
 import t from 'tap';
-import { ServiceChanges, type ServiceChangesDeps } from '../../fleet/rollout/service-changes.js';
 import { type RevisionContent, withDecisions } from '../../records/manifests/manifests.js';
 import { blueprints } from './caller-cluster.test.support.js';
 import { planRehearsal } from './rehearsal-plan.js';
@@ -50,21 +49,3 @@ t.test('a called port is only rehearsed if it is known to speak HTTP', async (t)
   t.strictSame(portsOf(', protocol: http', false), ['http:80']);
   t.strictSame(portsOf(', protocol: tcp', true), []);
 });
-
-t.test(
-  "a caller's release only waits for that of the service if the call is new, or bypasses the proxy",
-  async (t) => {
-    const changes = new ServiceChanges({} as ServiceChangesDeps, {
-      head: { latest: 1, active: 1 },
-      current: [],
-    });
-    const awaited = (...values: string[]) =>
-      changes.awaited(
-        ['shop'],
-        values.map((shop) => contentOf({ api: 'x', shop })),
-      );
-    t.strictSame(awaited(call('api'), call('api')), []);
-    t.strictSame(awaited(call('api'), 'x'), ['api']);
-    t.strictSame(awaited('{ address: api }', '{ address: api }'), ['api']);
-  },
-);

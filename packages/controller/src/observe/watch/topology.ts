@@ -1,22 +1,20 @@
 import {
-  addressReferences,
   type BalancerParams,
   type BalancerTimeouts,
   balancerParamsOf,
   balancerTimeouts,
-  type Call,
-  callsOf,
   getOrAdd,
   isBalancer,
-  isCall,
   mainPort,
   type Pool,
   type ProxiedSite,
-  poolsOf,
+  poolsAmong,
   proxiedSites,
+  reachable,
   runsOn,
+  type ServiceGraph,
   type ServiceSpec,
-  serviceReferences,
+  serviceGraph,
 } from '@shoal/common';
 import type { NodePlace, RevisionContent } from '../../records/manifests/manifests.js';
 
@@ -27,20 +25,18 @@ export interface Caller {
   readonly senders: readonly string[];
 }
 
-/** How the services of a revision depend on each other. */
+/** What the gates ask about a revision. Which service uses which is in its `graph`. */
 export class Topology {
   readonly content: Pick<RevisionContent, 'spec' | 'blueprints'>;
-  readonly pools: readonly Pool[];
+  readonly graph: ServiceGraph;
   readonly #former: Topology['content'] | undefined;
   #balancers: readonly BalancerParams[] | undefined;
-  #calls: readonly Call[] | undefined;
-  #users: Map<string, string[]> | undefined;
 
   /** `former`: the revision that a rollout replaces with this one. */
   constructor(content: Topology['content'], former?: Topology['content']) {
     this.#former = former;
     this.content = content;
-    this.pools = poolsOf(content.spec, content.blueprints);
+    this.graph = serviceGraph(content);
   }
 
   /** Undefined if the revision has none of that name. */
@@ -51,7 +47,7 @@ export class Topology {
 
   /** The pools through which a service gets HTTP requests. */
   httpPools(service: string): Pool[] {
-    return this.pools.filter((pool) => pool.service === service && pool.protocol !== 'tcp');
+    return poolsAmong(this.graph.to(service)).filter(({ protocol }) => protocol !== 'tcp');
   }
 
   /** The ports on which members of these pools of one service get requests. Some may still have its former main port. */
@@ -65,41 +61,21 @@ export class Topology {
     return [...new Set(ports)];
   }
 
-  /** The calls that reach a service through local proxies. */
-  calls(service: string): Call[] {
-    this.#calls ??= callsOf(this.content.spec, this.content.blueprints);
-    return this.#calls.filter((call) => call.service === service);
-  }
-
   /** Who calls a service through a local proxy or a load balancer, and who calls those. Load balancers are left out. */
   callers(service: string): Caller[] {
     const pools = this.httpPools(service).filter(({ balancer }) => balancer !== service);
     const senders = new Map<string, string[]>();
-    for (const sender of new Set(pools.map(({ balancer }) => balancer))) {
-      const reached = new Set([sender]);
-      // The loop also visits entries that are added to the set.
-      for (const name of reached) {
-        getOrAdd(senders, name, () => []).push(sender);
-        for (const user of this.#usersOf(name)) if (user !== service) reached.add(user);
-      }
-    }
+    const usersOf = (name: string): string[] =>
+      [
+        ...poolsAmong(this.graph.to(name)).map(({ balancer }) => balancer),
+        ...this.graph.to(name, 'call', 'address').map(({ from }) => from),
+      ].filter((user) => user !== service);
+    for (const sender of new Set(pools.map(({ balancer }) => balancer)))
+      for (const name of reachable([sender], usersOf)) getOrAdd(senders, name, () => []).push(sender);
     const passesOn = (name: string): boolean =>
       isBalancer(this.content.blueprints.get(this.service(name)?.blueprint ?? '')) ||
       pools.some(({ balancer, isCall }) => balancer === name && !isCall);
     return [...senders].flatMap(([name, senders]) => (passesOn(name) ? [] : { name, senders }));
-  }
-
-  /** The services that have this one's address, or a pool of it. */
-  #usersOf(service: string): readonly string[] {
-    if (this.#users === undefined) {
-      const { spec, blueprints } = this.content;
-      this.#users = new Map();
-      for (const pool of this.pools) getOrAdd(this.#users, pool.service, () => []).push(pool.balancer);
-      for (const [user, one] of Object.entries(spec.services))
-        for (const { name } of addressReferences(one, blueprints))
-          getOrAdd(this.#users, name, () => []).push(user);
-    }
-    return this.#users.get(service) ?? [];
   }
 
   /** The virtual hosts that lead to a service. */
@@ -116,32 +92,12 @@ export class Topology {
 
   /** Whether a service has clients besides HTTP pools: TCP ones, or services that have a node's address. */
   hasOtherClients(service: string): boolean {
-    const { spec, blueprints } = this.content;
-    return (
-      this.pools.some((pool) => pool.service === service && pool.protocol === 'tcp') ||
-      Object.values(spec.services).some((one) =>
-        addressReferences(one, blueprints).some((to) => to.name === service && !isCall(to, spec, blueprints)),
-      )
-    );
+    return this.graph.to(service).some(({ kind, pool }) => kind === 'address' || pool?.protocol === 'tcp');
   }
 
-  /** What a service needs or sends requests to, directly or through others. */
-  needs(service: string): string[] {
-    const found = new Set([service]);
-    // The loop also visits entries that are added to the set.
-    for (const name of found) {
-      for (const needed of this.service(name)?.needs ?? []) found.add(needed);
-      for (const pool of this.pools) if (pool.balancer === name) found.add(pool.service);
-    }
-    return [...found].slice(1);
-  }
-
-  /** What a service needs, and the services that its parameters name. */
+  /** All dependencies of a service, and also those of its backends whose port the spec doesn't give. */
   references(name: string): string[] {
-    const service = this.service(name);
-    const blueprint = service && this.content.blueprints.get(service.blueprint);
-    const named = service && blueprint ? serviceReferences(blueprint, service) : [];
-    return [...this.needs(name), ...named.map((one) => one.service)];
+    return [...this.graph.allDependencies(name), ...this.graph.from(name, 'backend').map(({ to }) => to)];
   }
 
   /** Those of these nodes that run a service. */

@@ -184,7 +184,7 @@ export class Watcher {
     if (this.#newest?.revision !== revision)
       this.#newest = { revision, topology: await this.#topology(revision) };
     return findSwitchover(
-      [service, ...(this.#newest.topology?.needs(service) ?? [])],
+      [service, ...(this.#newest.topology?.graph.allDependencies(service) ?? [])],
       nodes,
       troubleAt,
       now(),

@@ -1,15 +1,14 @@
 import {
   type BackendView,
   type BlueprintSet,
-  type Call,
-  callsOf,
-  getOrAdd,
-  groupBy,
+  callsAmong,
+  type Edge,
+  firstOfEach,
   type NodeView,
   type ServiceMember,
   type ServiceSpec,
   type Spec,
-  serviceReferences,
+  serviceGraph,
   type TrafficFigures,
 } from '@shoal/common';
 import { nodesByAddress } from '../../fleet/nodes/nodes-by-address.js';
@@ -80,11 +79,11 @@ export function backendsOf(sources: BackendSources): FoundBackend[] {
   }
   const nodeAt = nodesByAddress(nodes);
   const views = new Map(nodes.map((view) => [view.name, view]));
-  const calls = callsByCaller(spec, blueprints);
+  const graph = serviceGraph({ spec, blueprints });
   const targets = new Map(
     Object.entries(spec.services).map(([name, service]) => [
       name,
-      [...targetsOf(service, blueprints), ...(calls.get(name) ?? [])],
+      [...targetsOf(service, graph.from(name, 'backend')), ...callsAmong(graph.from(name))],
     ]),
   );
   return [...found].map(([key, { balancer, node: balancerNode, address }]) => {
@@ -115,7 +114,7 @@ export function balancingOf(sources: BackendSources): Balancing {
   const balancers = new Map<string, number>();
   for (const [name, service] of Object.entries(spec.services)) {
     const { length } = nodes.filter(({ services }) => services.some((one) => one.service === name));
-    for (const target of targetsOf(service, blueprints))
+    for (const target of targetsOf(service, serviceGraph({ spec, blueprints }).from(name, 'backend')))
       balancers.set(target.service, (balancers.get(target.service) ?? 0) + length);
   }
   return { backends: backendsOf(sources).filter(({ services }) => services.length === 1), balancers };
@@ -139,32 +138,12 @@ function stateOf(
   return requests > errors ? 'up' : 'unknown';
 }
 
-/** Each question about a service needs the targets of all. */
-const knownTargets = new WeakMap<ServiceSpec, { readonly blueprint: object; readonly targets: Target[] }>();
-
-const knownCalls = new WeakMap<Spec['services'], ReadonlyMap<string, readonly Call[]>>();
-
-/** It is computed once for each spec. */
-export function callsByCaller(
-  spec: Pick<Spec, 'services'>,
-  blueprints: BlueprintSet,
-): ReadonlyMap<string, readonly Call[]> {
-  return getOrAdd(knownCalls, spec.services, () =>
-    groupBy(callsOf(spec, blueprints), ({ caller }) => caller),
-  );
-}
-
-function targetsOf(service: ServiceSpec, blueprints: BlueprintSet): Target[] {
-  const blueprint = blueprints.get(service.blueprint);
-  if (blueprint === undefined) return [];
-  const known = knownTargets.get(service);
-  if (known?.blueprint === blueprint) return known.targets;
-  const targets = serviceReferences(blueprint, service).map(({ path, service: name }) => ({
-    service: name,
+/** An edge's port may be a default that is changing. So only a written port tells servers apart. */
+function targetsOf(service: ServiceSpec, edges: readonly Edge[]): Target[] {
+  return firstOfEach(edges, ({ path }) => JSON.stringify(path)).map(({ to, path }) => ({
+    service: to,
     port: portBeside(service, path.slice(0, -1)),
   }));
-  knownTargets.set(service, { blueprint, targets });
-  return targets;
 }
 
 /** The parameter `backendPort` or `port` in the same place as the name of the service. */

@@ -1,4 +1,5 @@
 import {
+  callsAmong,
   logSourcesOf,
   type NodeView,
   nearest,
@@ -12,6 +13,7 @@ import {
   ShoalError,
   type Spec,
   scopeListHas,
+  serviceGraph,
 } from '@shoal/common';
 import { outsideScope } from '../../base/callers/outside-scope.js';
 import type { ResolvedScope } from '../../base/callers/resolved-scope.js';
@@ -25,7 +27,7 @@ import { servicesWithAccessLog } from './access-logs.js';
 import { logNotes } from './log-notes.js';
 import { scopedSources } from './scoped-sources.js';
 import { publicAddresses, serviceAddresses } from './service-addresses.js';
-import { backendsOf, callsByCaller } from './service-backends.js';
+import { backendsOf } from './service-backends.js';
 import { collectReport } from './service-reports.js';
 import { type KnownServices, serviceView } from './service-view.js';
 
@@ -196,9 +198,9 @@ export class Services {
       storage.recent(ms).filter(({ node, service }) => scope?.has(node, service) ?? true);
     const traffic = recent(minuteMs);
     const metrics = stats.latest().filter(({ at }) => at >= since);
-    const calls = [...callsByCaller(spec, blueprints).values()]
-      .flat()
-      .filter(({ caller }) => scopeListHas(scope?.scope.services, caller));
+    const calls = callsAmong(serviceGraph({ spec, blueprints }).edges()).filter(({ caller }) =>
+      scopeListHas(scope?.scope.services, caller),
+    );
     const known = {
       alerts: alerts.notices(({ code, notice }) => notice === undefined || code === 'data-backup-late'),
       blueprints,

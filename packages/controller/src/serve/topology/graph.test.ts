@@ -84,7 +84,7 @@ t.test('splits, logins, TCP, gateways, tunnels and outside servers are on the ma
   tunnel: { blueprint: redis-client, nodes: [n3], params: { service: cache } }
   cache: { blueprint: redis, nodes: [n4] }
   sso: { blueprint: oauth2-proxy, nodes: [n1], params: { keycloak: id } }
-  id: { blueprint: keycloak, nodes: [n5], params: { realms: { a: { ldap: { service: ldap } } } } }
+  id: { blueprint: keycloak, nodes: [n5], params: { realms: { a: { directory: { service: ldap } } } } }
   ldap: { blueprint: openldap, nodes: [n6] }
 `,
   );

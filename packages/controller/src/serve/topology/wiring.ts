@@ -1,20 +1,20 @@
 import {
-  addressReferences,
   type BalancerParams,
   type Blueprint,
   balancerParamsOf,
   type DocumentPath,
+  type Edge,
   getOrAdd,
   isBalancer,
   levelsOf,
   mainPort,
   type Params,
   type Pool,
-  poolsOf,
+  poolsAmong,
   resolveEachLayer,
   type ServiceSpec,
   type SpecContent,
-  serviceReferences,
+  serviceGraph,
   type TopologyEdge,
 } from '@shoal/common';
 
@@ -38,7 +38,7 @@ export interface Listener {
   readonly links: readonly Link[];
 }
 
-/** How a service is connected, according to the spec alone. */
+/** A service as the map draws it: its edges in the graph of services, its entries, and the addresses in its texts. */
 export interface Wiring {
   readonly spec: ServiceSpec;
   readonly blueprint: Blueprint | undefined;
@@ -60,36 +60,32 @@ const known = new WeakMap<object, ReadonlyMap<string, Wiring>>();
 /** The wiring of all services by name. It is computed once for each spec. */
 export function wiringOf(content: SpecContent): ReadonlyMap<string, Wiring> {
   return getOrAdd(known, content.spec, () => {
-    const pools = new Map<string, Pool[]>();
-    for (const pool of poolsOf(content.spec, content.blueprints))
-      getOrAdd(pools, pool.balancer, () => []).push(pool);
     const services = Object.entries(content.spec.services);
-    return new Map(services.map(([name, spec]) => [name, wire(name, spec, pools.get(name) ?? [], content)]));
+    return new Map(services.map(([name, spec]) => [name, wire(name, spec, content)]));
   });
 }
 
-function wire(name: string, spec: ServiceSpec, pools: readonly Pool[], content: SpecContent): Wiring {
+function wire(name: string, spec: ServiceSpec, content: SpecContent): Wiring {
   const { blueprints } = content;
+  const graph = serviceGraph(content);
+  const pools = poolsAmong(graph.from(name));
   const blueprint = blueprints.get(spec.blueprint);
   const layers = blueprint ? resolveEachLayer(blueprint, spec).map(({ params }) => params) : [];
   const routing = balancerParamsOf({ spec: { services: { [name]: spec } }, blueprints });
   const listeners = routing.flatMap(listenersOf);
-  const backends = blueprint ? serviceReferences(blueprint, spec) : [];
   const port = mainPort(content.spec, name, blueprints);
   const routed = listeners.flatMap(({ links }) => links);
-  const references = addressReferences(spec, blueprints);
   const calls = pools.filter(({ isCall }) => isCall);
   const balanced = new Set(pools.filter(({ isCall }) => !isCall).map(({ service }) => service));
   const links = [
     ...routed.filter(({ kind }) => kind === 'http'),
     ...routed,
-    ...(routing.length > 0 ? [] : backends.map(({ service }) => linkTo(service, 'http'))),
-    ...references
-      .filter(({ path, via }) => isUpstream(path) || (via && path.at(-1) === 'service'))
-      .map((one) => linkTo(one.name, 'http')),
+    ...(routing.length > 0 ? [] : linksOf(graph.from(name, 'backend'), 'http')),
+    ...linksOf(graph.from(name, 'call', 'address').filter(passesRequestsOn), 'http'),
+    ...(routing.length > 0 ? [] : linksOf(graph.from(name, 'named'), 'needs')),
     ...(routing.length > 0 ? [] : layers.flatMap((params) => mentionedLinks(params, []))),
-    ...references.map((one) => linkTo(one.name, 'needs')),
-    ...(spec.needs ?? []).map((service) => linkTo(service, 'needs')),
+    ...linksOf(graph.from(name, 'call', 'address'), 'needs'),
+    ...linksOf(graph.from(name, 'needs'), 'needs'),
   ];
   return {
     spec,
@@ -115,6 +111,15 @@ function wire(name: string, spec: ServiceSpec, pools: readonly Pool[], content: 
 
 function linkTo(service: string, kind: Link['kind']): Link {
   return { to: { service }, kind };
+}
+
+function linksOf(edges: readonly Edge[], kind: Link['kind']): Link[] {
+  return edges.map(({ to }) => linkTo(to, kind));
+}
+
+/** Whether an address is that of a gateway's backend. */
+function passesRequestsOn({ path, reference }: Edge): boolean {
+  return isUpstream(path) || (reference?.via !== undefined && path.at(-1) === 'service');
 }
 
 function ownPorts(params: Params): number[] {
@@ -166,7 +171,7 @@ const defaultPorts = new Map(
   }),
 );
 
-/** Services and addresses that parameters name as plain text. Of a URL, only host and port are kept. */
+/** Addresses that parameters have as plain text. Of a URL, only host and port are kept. */
 function mentionedLinks(value: unknown, path: DocumentPath): Link[] {
   if (typeof value === 'object' && value !== null) {
     const { url } = value as Params;
@@ -175,7 +180,6 @@ function mentionedLinks(value: unknown, path: DocumentPath): Link[] {
     return Object.entries(value).flatMap(([key, inner]) => mentionedLinks(inner, [...path, key]));
   }
   if (typeof value !== 'string') return [];
-  if (path.at(-1) === 'service' || path.join() === 'keycloak') return [linkTo(value, 'needs')];
   const [, scheme = '', host, port = defaultPorts.get(scheme)] =
     /^(?:([a-z:+]+):\/\/(?:.*@)?)?([\w.-]+|\[[\da-f:]+\])(?::(\d+))?(?:[/?][^@]*)?$/.exec(value) ?? [];
   if (host === undefined || port === undefined) return [];

@@ -1,4 +1,12 @@
-import { createNotice, type Logger, listed, type NodeView, type Notice, poolsOf } from '@shoal/common';
+import {
+  createNotice,
+  type Logger,
+  listed,
+  type NodeView,
+  type Notice,
+  poolsAmong,
+  serviceGraph,
+} from '@shoal/common';
 import type { Nodes } from '../../fleet/nodes/nodes.js';
 import type { Rollouts } from '../../fleet/rollout/rollouts.js';
 import type { RolloutState } from '../../fleet/rollout/state.js';
@@ -123,7 +131,7 @@ export class PendingRestarts {
     return planRestarts({
       nodes: nodes.views(),
       spec,
-      pools: poolsOf(spec, blueprints),
+      pools: poolsAmong(serviceGraph({ spec, blueprints }).edges()),
       definitions: (node) => nodes.definitions(node),
     }).map((plan) => ({ ...plan, obstacle: plan.obstacle ?? pause }));
   }

@@ -1,5 +1,5 @@
 import { setTimeout as delay } from 'node:timers/promises';
-import { type MaintenanceRunView, type OperationInput, serviceReferences } from '@shoal/common';
+import { type MaintenanceRunView, type OperationInput, serviceGraph } from '@shoal/common';
 import type { Actor } from '../../base/callers/actor.js';
 import type { Nodes } from '../../fleet/nodes/nodes.js';
 import type { Rollouts } from '../../fleet/rollout/rollouts.js';
@@ -110,14 +110,8 @@ export class SystemUpdates {
   async #exposedBalancers(): Promise<string[]> {
     const { manifests, rollouts } = this.#deps;
     if (rollouts.head.active === 0) return [];
-    const { spec, blueprints } = await manifests.content(rollouts.head.active);
-    const routes = Object.entries(spec.services).flatMap(([from, service]) =>
-      serviceReferences(blueprints.get(service.blueprint) ?? { parameters: {} }, service).map(
-        ({ service: to }) => ({ from, to }),
-      ),
-    );
-    return [...new Set(routes.map(({ from }) => from))].filter(
-      (name) => !routes.some(({ to }) => to === name),
-    );
+    const graph = serviceGraph(await manifests.content(rollouts.head.active));
+    const balancers = new Set(graph.edges('backend').map(({ from }) => from));
+    return [...balancers].filter((name) => graph.to(name, 'backend').length === 0);
   }
 }

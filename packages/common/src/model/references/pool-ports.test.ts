@@ -1,6 +1,6 @@
 import t from 'tap';
 import { builtinBlueprintsDir, loadBlueprints, parseSpec } from '../../index.js';
-import { speaksHttp } from './speaks-http.js';
+import { speaksHttp } from './pool-ports.js';
 
 const blueprints = await loadBlueprints([builtinBlueprintsDir()]);
 
