@@ -1,10 +1,9 @@
 import { callHoldSeconds, proxyPort, sha256 } from '@shoal/common';
 import type { CallLink } from '../model/rendered.js';
 import { callsProgram } from './calls-program.js';
+import { grpcStatusProgram, grpcStatusRules } from './generated/grpc-status.js';
+import { membersProgram } from './generated/members.js';
 import {
-  grpcStatusProgram,
-  grpcStatusRules,
-  membersProgram,
   retries,
   unansweredProgram,
   unansweredRules,

@@ -10,7 +10,7 @@ import type { ProxyTls } from '@shoal/common';
 import { ownNetwork } from '@shoal/common/testing/own-network';
 import { until } from '@shoal/common/testing/until';
 import type { Test } from 'tap';
-import { membersProgram } from './generated/unanswered.js';
+import { membersProgram } from './generated/members.js';
 import { candidatesFile, findPrimary, haproxyConfig } from './haproxy-files.js';
 import { tlsProgram } from './proxy-tls.js';
 

@@ -2,7 +2,7 @@ import { containerIdentifier, type ManifestService, proxyPort } from '@shoal/com
 import { execLine } from '../container/exec-line.js';
 import type { WatchedProxy } from '../model/rendered.js';
 import { callsLog, callsSteps } from './calls-steps.js';
-import { membersProgram } from './generated/unanswered.js';
+import { membersProgram } from './generated/members.js';
 import { candidatesFile, findPrimary, haproxyConfig } from './haproxy-files.js';
 import { type LocalProxy, localProxies, proxyDirectory, proxyUnitPrefix } from './local-proxy.js';
 import { tlsProgram } from './proxy-tls.js';
