@@ -1,4 +1,5 @@
 import { existsSync, readFileSync } from 'node:fs';
+import { isWithin } from './is-within.js';
 
 const table = '/proc/self/mountinfo';
 
@@ -32,8 +33,7 @@ const served = /^(nfs4?|cifs|smb3|ceph|9p|virtiofs|lustre|beegfs|afs|gfs2|ocfs2|
 export function networkMountOf(path: string, mounts: readonly Mount[]): Mount | undefined {
   let found: Mount | undefined;
   for (const mount of mounts) {
-    const holds = mount.path === '/' || path === mount.path || path.startsWith(`${mount.path}/`);
-    if (holds && mount.path.length >= (found?.path.length ?? 0)) found = mount;
+    if (isWithin(path, mount.path) && mount.path.length >= (found?.path.length ?? 0)) found = mount;
   }
   // Without its root, the agent couldn't even start the program that asks.
   return found !== undefined && found.path !== '/' && served.test(found.type) ? found : undefined;

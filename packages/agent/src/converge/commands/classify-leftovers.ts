@@ -1,5 +1,5 @@
 import type { LeftoverView } from '@shoal/common';
-import { isWithin } from '../files/safe-path.js';
+import { isWithin } from '../../host/is-within.js';
 import type { RenderedService } from '../model/rendered.js';
 import type { Claim } from '../model/state.js';
 

@@ -1,6 +1,7 @@
 import { readlink } from 'node:fs/promises';
-import { basename, dirname, join, relative, sep } from 'node:path';
+import { basename, dirname, join, relative } from 'node:path';
 import { coded } from '@shoal/common';
+import { isWithin } from '../../host/is-within.js';
 import { StepError } from '../../host/step-error.js';
 import type { RenderedStep } from '../model/rendered.js';
 import { statOf } from './disk.js';
@@ -95,11 +96,6 @@ export async function resolveDirectory(directory: string, path: string): Promise
   const left = [...archives].find((archive) => !isWithin(at, archive));
   if (left === undefined) return at;
   throw new StepError(coded('path-leaves-archive', { path, directory: left }));
-}
-
-/** Whether a path is a directory or below it. */
-export function isWithin(path: string, directory: string): boolean {
-  return path === directory || path.startsWith(directory.endsWith(sep) ? directory : `${directory}${sep}`);
 }
 
 function parts(path: string): string[] {

@@ -2,6 +2,7 @@ import { randomUUID } from 'node:crypto';
 import { mkdir, rename, rm, stat, symlink } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { coded, listed, syncDirectory } from '@shoal/common';
+import { isWithin } from '../../host/is-within.js';
 import { restoreLabels } from '../../host/selinux.js';
 import { StepError } from '../../host/step-error.js';
 import { ConfigFiles } from '../adopt/config-files.js';
@@ -16,7 +17,6 @@ import {
   stagedPath,
   undoReplacement,
 } from '../files/replace.js';
-import { isWithin } from '../files/safe-path.js';
 import { writeStaged } from '../files/write-staged.js';
 import type { AdoptedFile, RenderedAdopted } from '../model/rendered.js';
 import { unstage } from './staging.js';
