@@ -1,11 +1,8 @@
-import { setTimeout as delay } from 'node:timers/promises';
 import { type GossipKeysView, ShoalError } from '@shoal/common';
 import type { ControllerClient } from '../../client/client.js';
 import type { CommandContext } from '../../terminal/context.js';
+import { keepFollowing } from '../../terminal/keep-following.js';
 import { stageLine, waitHint, waitLines } from '../../terminal/output/gossip-keys.js';
-
-/** Delay before an unreachable controller is asked again, in ms. */
-const againMs = 1000;
 
 /** What to watch, and until when. */
 export interface FollowOptions {
@@ -30,24 +27,19 @@ export async function followGossipKeys(
   { isReached, progress, what, timeoutMs = 600_000 }: FollowOptions,
 ): Promise<GossipKeysView> {
   const timeout = AbortSignal.timeout(timeoutMs);
-  const signal = AbortSignal.any([context.interrupted, timeout]);
+  const reached = new AbortController();
+  const interrupted = AbortSignal.any([context.interrupted, timeout, reached.signal]);
   let printed = '';
   const print = (text: string): void => {
     if (text !== printed && !context.json) context.note(text);
     printed = text;
   };
-  while (!signal.aborted) {
-    try {
-      for await (const view of client.watch('gossip-key.watch', {}, signal)) {
-        if (isReached(view)) return view;
-        print(progress(view));
-      }
-    } catch (error) {
-      if (!ShoalError.is(error) || error.code !== 'unavailable') throw error;
-      print('The controller is unreachable. Waiting for it ...');
-    }
-    await delay(againMs, undefined, { signal }).catch(() => undefined);
-  }
+  await keepFollowing(
+    { interrupted, note: print },
+    () => client.watch('gossip-key.watch', {}, interrupted),
+    (view) => (isReached(view) ? reached.abort(view) : print(progress(view))),
+  );
+  if (reached.signal.aborted) return reached.signal.reason as GossipKeysView;
   const hint = 'To keep watching: shoal gossip-key ls --follow';
   if (timeout.aborted)
     throw new ShoalError(

@@ -1,8 +1,8 @@
-import { setTimeout as delay } from 'node:timers/promises';
 import { isDeepStrictEqual } from 'node:util';
 import { type NetworkView, parseSpecAsync, type RolloutView, ShoalError } from '@shoal/common';
 import type { ControllerClient } from '../../client/client.js';
 import type { CommandContext } from '../../terminal/context.js';
+import { keepFollowing } from '../../terminal/keep-following.js';
 import { printable } from '../../terminal/output/text.js';
 
 type Context = Pick<CommandContext, 'interrupted' | 'progress'>;
@@ -48,22 +48,28 @@ export async function followNetwork(
   client: Client,
   limit: { readonly timeoutMs: number } | { readonly phaseMs: number },
 ): Promise<NetworkView> {
-  const signal = context.interrupted;
   const limitMs = 'phaseMs' in limit ? limit.phaseMs : limit.timeoutMs;
-  let [since, phase, printed] = [performance.now(), '', ''];
-  do {
-    const view = await client.call('network.get', {}).catch((error: unknown) => {
-      if (ShoalError.from(error).code !== 'unavailable') throw error;
-    });
-    if (view?.isSettled) return view;
-    if ('phaseMs' in limit && view && view.phase !== phase) [since, phase] = [performance.now(), view.phase];
-    const text = view ? stateLines(view) : 'The controller is unreachable. Waiting for it ...';
+  const ended = new AbortController();
+  const timer = setTimeout(() => ended.abort(), limitMs);
+  let last: NetworkView | undefined;
+  let printed = '';
+  const print = (text: string): void => {
     if (text !== printed) context.progress(() => `${text}\n`);
     printed = text;
-    await delay(500, undefined, { signal }).catch(() => {});
-  } while (!signal.aborted && performance.now() - since < limitMs);
+  };
+  async function* ask(): AsyncGenerator<NetworkView> {
+    yield await client.call('network.get', {});
+  }
+  const interrupted = AbortSignal.any([context.interrupted, ended.signal]);
+  await keepFollowing({ interrupted, note: print }, ask, (view) => {
+    if ('phaseMs' in limit && view.phase !== last?.phase) timer.refresh();
+    last = view;
+    if (view.isSettled) ended.abort();
+    else print(stateLines(view));
+  }).finally(() => clearTimeout(timer));
+  if (last?.isSettled) return last;
   const hint = 'It continues by itself. To keep watching: shoal network --wait';
-  if (signal.aborted) throw new ShoalError('watch-interrupted', 'Stopped watching', { hint });
+  if (context.interrupted.aborted) throw new ShoalError('watch-interrupted', 'Stopped watching', { hint });
   const text = `Stopped watching after ${limitMs / 1000} s. ${printed.replaceAll('\n ', '')}`;
   throw new ShoalError('wait-timeout', text, { hint });
 }
