@@ -82,5 +82,9 @@ t.test('the search finds comparisons, patterns and lists', async (t) => {
 t.test('a new version declares its kind, which is that of its released versions', async (t) => {
   const released = parseReleasedHashes(readFileSync(join(builtinBlueprintsDir(), releasedFile), 'utf8'));
   for (const { name, version, kind } of builtIn.filter((one) => !released.has(`${one.name}@${one.version}`)))
-    t.equal(kind, releasedByName(name)?.kind ?? kind ?? 'a kind', `${name}@${version}`);
+    t.equal(
+      kind,
+      releasedByName(name)?.laterKind ?? releasedByName(name)?.kind ?? kind ?? 'a kind',
+      `${name}@${version}`,
+    );
 });

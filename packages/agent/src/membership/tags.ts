@@ -1,6 +1,7 @@
 import {
   allServicesTag,
   digestOfNames,
+  drainCovers,
   healthMark,
   type LeaseState,
   leaseTag,
@@ -114,7 +115,7 @@ function tagsWith(facts: NodeFacts, entries: number, limit: number): Tags {
   const services = facts.services.map(({ name, health }) => ({
     name,
     mark: healthMark(health),
-    isDraining: draining.includes(name) || draining.includes('*'),
+    isDraining: drainCovers(draining, name),
   }));
   const drainAll = draining.includes('*') ? { drain: '*' } : {};
   const drain = draining.length === 0 ? {} : { drain: draining.join() };

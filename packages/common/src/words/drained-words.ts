@@ -2,6 +2,11 @@ import type { BalancerUsage } from '../api/views/traffic-views.js';
 import type { DrainedNode } from '../api/views.js';
 import { listed } from '../base/text/listed.js';
 
+/** Whether a service is in a node's list of drained services. `*` there means all. */
+export function drainCovers(drained: readonly string[], service: string): boolean {
+  return drained.includes(service) || drained.includes('*');
+}
+
 /** Describes how a rollout treats nodes that operators have drained; undefined if there are none. */
 export function drainedWords(drained: readonly Pick<DrainedNode, 'node' | 'services'>[]): string | undefined {
   if (drained.length === 0) return undefined;

@@ -22,14 +22,14 @@ export function originOf({ name, parameters }: Described): ReleasedBlueprint | u
 /** What a blueprint is. An unknown one is `other`. */
 export function kindOf(blueprint: Described | undefined): BlueprintKind {
   if (blueprint === undefined) return 'other';
-  return (
+  const kind =
     blueprint.kind ??
     releasedByName(blueprint.name)?.kind ??
-    (hasRoutes(blueprint) ? 'load-balancer' : 'other')
-  );
+    (hasRoutes(blueprint) ? 'load-balancer' : 'other');
+  return kind === 'other' ? (originOf(blueprint)?.laterKind ?? kind) : kind;
 }
 
-/** The same for a service of a manifest. */
+/** The same for a service of a manifest, except that this doesn't know a `laterKind`. */
 export function kindOfService({ blueprint, kind }: KindedService): BlueprintKind {
   return kind ?? releasedByName(blueprint)?.kind ?? 'other';
 }

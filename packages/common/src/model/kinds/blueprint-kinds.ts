@@ -13,6 +13,7 @@ export const blueprintKinds = [
   'directory-client',
   'shared-folders',
   'floating-address',
+  'dns-updater',
   'ban-enforcer',
   'key-files',
   'adopted',

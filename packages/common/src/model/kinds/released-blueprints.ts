@@ -7,6 +7,11 @@ import type { BlueprintKind } from './blueprint-kinds.js';
 export interface ReleasedBlueprint {
   readonly name: string;
   readonly kind: BlueprintKind;
+  /**
+   * A kind that was added after they and their copies had declared `other`. It can't replace `kind`, because a manifest
+   * names each kind that differs from that, and would get another hash.
+   */
+  readonly laterKind?: BlueprintKind;
   /** Parameters that all of them have, and by which a renamed copy is recognized. Absent: that isn't needed. */
   readonly signature?: readonly string[];
   /** The adapter that has replaced the logic of their templates. */
@@ -36,7 +41,12 @@ export const releasedBlueprints: readonly ReleasedBlueprint[] = [
     kind: 'container-application',
     signature: ['image', 'containerPort', 'healthCommand', 'reloadCheck', 'secondsField'],
   },
-  { name: 'dns-failover', kind: 'other' },
+  {
+    name: 'dns-failover',
+    kind: 'other',
+    laterKind: 'dns-updater',
+    signature: ['names', 'ttl', 'recoverAfter'],
+  },
   { name: 'files', kind: 'shared-folders', signature: ['folders', 'keepDeleted', 'peerPort'] },
   {
     name: 'haproxy',

@@ -1,4 +1,5 @@
 import type { DrainObstacle, NodeView } from '@shoal/common';
+import { drainCovers } from '@shoal/common/words';
 
 /** Describes a drained node. */
 export interface DrainState {
@@ -76,7 +77,7 @@ export function servedElsewhere(
 ): boolean {
   for (const node of nodes) {
     if (node.name === name || (node.member !== 'alive' && node.member !== 'suspect')) continue;
-    if ([...node.draining, ...node.drainAsked].some((one) => one === service || one === '*')) continue;
+    if (drainCovers([...node.draining, ...node.drainAsked], service)) continue;
     const found = node.services.find((one) => one.service === service);
     if (found !== undefined && found.health !== 'unhealthy') return true;
   }

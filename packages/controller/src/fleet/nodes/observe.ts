@@ -1,5 +1,12 @@
 import { isDeepStrictEqual } from 'node:util';
-import { coded, extraTimeOf, type ManifestService, type OutdatedSide, ShoalError } from '@shoal/common';
+import {
+  coded,
+  drainCovers,
+  extraTimeOf,
+  type ManifestService,
+  type OutdatedSide,
+  ShoalError,
+} from '@shoal/common';
 import type { CompiledManifest } from '../../records/manifests/compiler.js';
 import type { Mutable } from './mutable.js';
 import type { InstanceChange, LastEvent, ObservedNode, OtherRollout, Presence } from './observed-node.js';
@@ -116,9 +123,7 @@ export function observeNode(known: KnownForRollout): ObservedNode {
     settled: (measured === null || isSettled(measured)) && !known.isOutstanding,
     healthy: isHealthy(measured),
     affected: affected.length > 0,
-    drained: affected.some(
-      (name) => drainAsked.includes(name) || drainAsked.includes('*') || isStopped(name),
-    ),
+    drained: affected.some((name) => drainCovers(drainAsked, name) || isStopped(name)),
     good: target?.good ?? 0,
     attempt: lastAttempt(target),
   };

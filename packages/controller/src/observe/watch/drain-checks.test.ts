@@ -38,7 +38,10 @@ function cluster(services: Record<string, Service>) {
     serviceReport: async () => world.rows,
   };
   const blueprints = new Map(
-    Object.values(services).map((one) => [one.blueprint, { ...one, parameters: one.params }]),
+    Object.values(services).map((one) => [
+      one.blueprint,
+      { name: one.blueprint, parameters: one.params ?? {} },
+    ]),
   );
   const topology = {
     content: { spec: { services }, blueprints },

@@ -1,6 +1,8 @@
 import {
   type BalancerUsage,
   type DrainObstacle,
+  drainCovers,
+  kindOf,
   kindOfService,
   type ManifestService,
   messageOf,
@@ -61,13 +63,14 @@ export class DrainChecks {
   /** `only`: default: the services that the node is asked to drain. */
   async check(name: string, only?: string, visible: Visibility = everything): Promise<DrainObstacle[]> {
     const node = this.#deps.nodes.view(name);
-    const has = (list: readonly string[], service: string) => list.includes('*') || list.includes(service);
-    if (only === undefined ? node.drainAsked.length === 0 : !has(node.drainAsked, only))
+    if (only === undefined ? node.drainAsked.length === 0 : !drainCovers(node.drainAsked, only))
       return [final('node', 'no drain is requested')];
     const services = node.services
       .map(({ service }) => service)
-      .filter((one) => visible.has(one) && (only === undefined ? has(node.drainAsked, one) : one === only));
-    const open = services.filter((service) => !has(node.draining, service));
+      .filter(
+        (one) => visible.has(one) && (only === undefined ? drainCovers(node.drainAsked, one) : one === only),
+      );
+    const open = services.filter((service) => !drainCovers(node.draining, service));
     for (const service of open) this.#beginnings.delete(`${node.name} ${service}`);
     if (!node.connected) return [pending('node', 'it is offline')];
     if (open.length > 0) return [pending('node', `it still accepts requests for ${open.join(', ')}`)];
@@ -141,7 +144,7 @@ export class DrainChecks {
     return (await Promise.all(found)).flat();
   }
 
-  /** A DNS failover has no kind of its own, and can run on other nodes than its load balancer. */
+  /** A DNS failover can run on other nodes than its load balancer. */
   async #dnsRecords(
     node: NodeView,
     services: readonly string[],
@@ -152,8 +155,7 @@ export class DrainChecks {
     const [topology] = topologies;
     const { spec, blueprints } = topology?.content ?? {};
     const found = Object.entries(spec?.services ?? {}).map(async ([name, { blueprint }]) => {
-      const { reports, parameters = {} } = blueprints?.get(blueprint) ?? {};
-      if (reports?.[0]?.name !== 'sites' || !('ttl' in parameters)) return [];
+      if (kindOf(blueprints?.get(blueprint)) !== 'dns-updater') return [];
       const reporters = topology?.nodesOf(name, nodes.places()).map((place) => place.name) ?? [];
       const definition = reporters.flatMap((one) => nodes.definitions(one)).find((one) => one.name === name);
       const balancer = String(definition?.params['service']);

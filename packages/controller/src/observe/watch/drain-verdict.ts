@@ -4,6 +4,7 @@ import {
   formatDuration,
   kindOfService,
   type ManifestService,
+  mainPortIn,
   type NodeView,
   type ReportValues,
   serviceMetric,
@@ -78,8 +79,10 @@ function judgeRequests(drained: DrainedService): DrainObstacle | undefined {
       `outer load balancers need ${formatDuration(outerDrainMs)} to notice the drain`,
     );
   const rate = figures?.values[serviceMetric(service, 'requests_per_s')];
-  const { listenPort, port = listenPort } = definition?.params ?? {};
-  const hasClients = definition && Number(port) > 0 && !internalKinds.includes(kindOfService(definition));
+  const hasClients =
+    definition &&
+    mainPortIn(definition.params) !== undefined &&
+    !internalKinds.includes(kindOfService(definition));
   if (rate === undefined && (hasBalancers || outerDrainMs !== undefined || !hasClients)) return undefined;
   if (!isFresh) return pending('new-requests', "it hasn't reported request rates since the drain began");
   if (rate === undefined)

@@ -1,4 +1,4 @@
-import type { NodeView, ServiceMember } from '@shoal/common';
+import { drainCovers, type NodeView, type ServiceMember } from '@shoal/common';
 
 /** Whether load balancers use a service on a node, and why not. */
 export type MemberState = Pick<ServiceMember, 'state' | 'reason' | 'since'>;
@@ -15,7 +15,7 @@ export function memberState(node: NodeView, service: string): MemberState {
     return { state: 'offline', reason: `Other nodes can't reach ${name} at ${address}`, since: null };
   }
   if (status.stopped) return { state: 'stopped', reason: 'Stopped by an operator', since: null };
-  if (isIn(node.draining, service))
+  if (drainCovers(node.draining, service))
     return { state: 'draining', reason: whyDrained(node, service), since: null };
   if (status.health === 'unhealthy' || status.process === 'failed') {
     const reason = status.detail === '' ? 'The health check fails' : status.detail;
@@ -24,13 +24,8 @@ export function memberState(node: NodeView, service: string): MemberState {
   return { state: 'serving', reason: '', since: status.startedAt };
 }
 
-/** `*` means all services. */
-function isIn(services: readonly string[], service: string): boolean {
-  return services.includes(service) || services.includes('*');
-}
-
 function whyDrained({ drainAsked, status, failed }: NodeView, service: string): string {
-  if (isIn(drainAsked, service)) return 'Drained by an operator';
+  if (drainCovers(drainAsked, service)) return 'Drained by an operator';
   const isRefused = status === 'failed' && failed?.failure.service === service && !failed.failure.undone;
   return isRefused ? 'Its version was refused' : 'Being changed';
 }

@@ -1,4 +1,4 @@
-import { listed, type NodeView, plainText, type ServiceStatusView } from '@shoal/common';
+import { drainCovers, listed, type NodeView, plainText, type ServiceStatusView } from '@shoal/common';
 import { nodesByAddress } from '../../../fleet/nodes/nodes-by-address.js';
 import type { MeasuredCondition } from '../alert-codes.js';
 import type { Facts } from '../facts.js';
@@ -9,7 +9,7 @@ import { backendName, behind } from './backend-nodes.js';
 export const freshMs = 120_000;
 
 function isDrained({ drainAsked, draining }: NodeView, service: string): boolean {
-  return [...drainAsked, ...draining].some((drained) => drained === '*' || drained === service);
+  return drainCovers([...drainAsked, ...draining], service);
 }
 
 function isUnhealthy({ health, process }: ServiceStatusView): boolean {
