@@ -18,3 +18,11 @@ export function memoizeByIdentity<A extends object, R>(compute: (argument: A) =>
   const results = new WeakMap<A, R>();
   return (argument) => getOrAdd(results, argument, () => compute(argument));
 }
+
+/** The same for each pair of objects. The result lives as long as both. */
+export function memoizeByIdentities<A extends object, B extends object, R>(
+  compute: (first: A, second: B) => R,
+): (first: A, second: B) => R {
+  const withFirst = memoizeByIdentity((first: A) => memoizeByIdentity((second: B) => compute(first, second)));
+  return (first, second) => withFirst(first)(second);
+}

@@ -1,6 +1,7 @@
 import t, { type Test } from 'tap';
 import { Composer } from 'yaml';
-import { admin, agents, apply, ended, fixture, start } from '../controller.test.support.js';
+import { admin, agents, apply, awaitsPromotion, ended, fixture, start } from '../controller.test.support.js';
+import type { CompiledManifest } from '../records/manifests/compiler.js';
 
 const numbers = (count: number): number[] => Array.from({ length: count }, (_, index) => index + 1);
 const specOf = (bodies: readonly string[], head = ''): string =>
@@ -39,8 +40,35 @@ t.test('requests parse no spec per secret or per revision', async (t) => {
   t.match((await plan()).losses, reverts);
   t.ok(parses() <= 21, "a new author's first plan reads each revision once");
   t.match((await plan()).losses, reverts);
-  t.equal(parses(), 1, 'later plans parse only their own spec');
+  t.equal(parses(), 0, 'later plans parse no service that was parsed before');
 });
+
+t.test(
+  'a change parses and compiles only its own service, and queued revisions share the others',
+  async (t) => {
+    const controller = await start(t, fixture(t));
+    const { manifests, rollouts } = controller.parts;
+    await agents(t, controller, ['a', 'b']);
+    const bodies = numbers(20).map(() => 'first');
+    const change = (head?: string) => apply(controller, specOf(bodies, head).replaceAll('[a]', '[a, b]'));
+    await ended(controller, (await change()).revision);
+    const canary = 'rollout: {strategy: canary}\n';
+    bodies.fill('second');
+    await awaitsPromotion(controller, (await change(canary)).revision);
+    const parses = countParses(t);
+    for (const index of numbers(10)) {
+      bodies[index] = 'third';
+      await change(canary);
+    }
+    t.equal(rollouts.find(12)?.queued?.behind.includes(2), true);
+    t.equal(parses(), 10);
+    const entries = numbers(12).flatMap(
+      (revision) =>
+        (manifests.at({ name: 'a', site: 'default' }, revision) as CompiledManifest).manifest.services,
+    );
+    t.equal(new Set(entries).size, 20 + 20 + 10, 'one entry for each version of a service');
+  },
+);
 
 t.test('a spec with thousands of mistakes is refused with the first ones', async (t) => {
   const { planner } = (await start(t, fixture(t))).parts;

@@ -16,10 +16,11 @@ import {
   featuresOf,
   formatProblem,
   type HiddenNames,
+  internServices,
   namedNodes,
   noticeText,
   type Problem,
-  parseYamlAsync,
+  parseSpecYaml,
   presentNames,
   problemsError,
   renamedSince,
@@ -207,9 +208,9 @@ export class SpecChecker {
     const limit = await this.#expansionLimit();
     const specOf = (document: YamlDocument): Spec => {
       const budget = budgetFor(document, limit);
-      return completeSpec(validate(document, specValidator), document, budget);
+      return internServices(completeSpec(validate(document, specValidator), document, budget));
     };
-    const sent = await parseYamlAsync(text, file);
+    const sent = await parseSpecYaml(text, file);
     const withEdits = async (
       document: YamlDocument,
       edits: MergedEdit['edits'] = [],
@@ -273,7 +274,7 @@ export class SpecChecker {
     attached: OpenedAttachments | undefined,
   ): Promise<Problem[]> {
     const { nodes } = this.#deps;
-    const document = await parseYamlAsync(text, file);
+    const document = await parseSpecYaml(text, file);
     const blueprints = await this.#deps.blueprints();
     const context = this.#context(await this.#running(), hidden, attached);
     const checks = [
@@ -308,7 +309,7 @@ export class SpecChecker {
     hidden?: HiddenNames,
     isMixed = false,
   ): Promise<void> {
-    const document = await parseYamlAsync(text, file);
+    const document = await parseSpecYaml(text, file);
     const context = { ...this.#context(await this.#running(), hidden), isStored: true };
     checkSpec(content.spec, content.blueprints, context, document);
     await runBlueprintChecks(content.spec, content.blueprints, this.#deps.nodes.places(), document);

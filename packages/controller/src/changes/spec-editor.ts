@@ -6,7 +6,7 @@ import {
   type OperationInput,
   ShoalError,
   type Spec,
-  setInYamlAsync,
+  setInSpecYaml,
   withInheritedDefaults,
 } from '@shoal/common';
 import type { Actor } from '../base/callers/actor.js';
@@ -47,7 +47,7 @@ export async function editSpec(
     base === 0
       ? `cluster: ${inlineYaml(checker.clusterName)}\nservices: {}\n`
       : await checker.withPresentNames((await revisions.record(base)).spec, base);
-  const edited = await setInYamlAsync(before, edits);
+  const edited = await setInSpecYaml(before, edits);
   if (edited === undefined) {
     const paths = listed(
       edits.map(({ path }) => path.join('.')),

@@ -47,7 +47,7 @@ import {
   type RevisionContent,
   withDecisions,
 } from '../records/manifests/manifests.js';
-import { MixedManifests } from '../records/manifests/mixed-manifests.js';
+import { mixManifests } from '../records/manifests/mixed-manifests.js';
 import type { Revisions } from '../records/manifests/revisions.js';
 import { unifiedDiff } from '../records/manifests/unified-diff.js';
 import type { Vault } from '../records/vault/vault.js';
@@ -320,7 +320,6 @@ export class SpecPlanner {
   /** `only`: the services that change. Default: all. */
   #nextManifests(compiler: SpecCompiler, only: readonly string[] | undefined): NodeChange[] {
     const { nodes } = this.#deps;
-    const mixes = new MixedManifests();
     const [old, changed] = [1, 2];
     const sources = Object.fromEntries((only ?? []).map((name) => [name, changed]));
     return nodes.places().map((place) => {
@@ -330,7 +329,7 @@ export class SpecPlanner {
       const present = ShoalError.is(desired) ? undefined : desired;
       const runningHash = nodes.measured(place.name)?.runningHash ?? '';
       if (only === undefined || present === undefined) return { place, present, next: whole, runningHash };
-      const next = mixes.mix(
+      const next = mixManifests(
         (source) => (source === old ? present : whole),
         old,
         sources,

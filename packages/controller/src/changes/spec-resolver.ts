@@ -8,7 +8,7 @@ import {
   inScope,
   type Placement,
   type PlanPlacement,
-  parseYamlAsync,
+  parseSpecYaml,
   problemsError,
   runsOn,
   type Scope,
@@ -271,7 +271,7 @@ export class SpecResolver {
 }
 
 async function documentOf({ spec, file, document }: SpecText): Promise<YamlDocument> {
-  return document ?? parseYamlAsync(spec, file);
+  return document ?? parseSpecYaml(spec, file);
 }
 
 /** Whether a spec has images to pin. */

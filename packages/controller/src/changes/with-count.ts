@@ -1,4 +1,4 @@
-import { meantOrKnown, parseSpecAsync, ShoalError, type SpecWords, setInYamlAsync } from '@shoal/common';
+import { meantOrKnown, parseSpecAsync, ShoalError, type SpecWords, setInSpecYaml } from '@shoal/common';
 import type { SpecText } from './spec-checker.js';
 
 /**
@@ -22,7 +22,7 @@ export async function withCount(
     throw new ShoalError('service-not-scalable', `Service ${name} has no count: it runs on all its nodes`, {
       hint,
     });
-  const edited = await setInYamlAsync(text, [{ op: 'set', path: ['services', name, 'count'], value: count }]);
+  const edited = await setInSpecYaml(text, [{ op: 'set', path: ['services', name, 'count'], value: count }]);
   if (edited !== undefined) return edited.text;
   throw new ShoalError('service-not-scalable', `YAML anchors prevent changing only the count of ${name}`, {
     hint,

@@ -1,6 +1,7 @@
 import { isMapping } from '../../base/config/is-mapping.js';
 import type { JsonSchema } from '../../base/config/validator.js';
 import type { DocumentPath } from '../../base/config/yaml-document.js';
+import { memoizeByIdentities } from '../../base/memoize.js';
 
 /** A part of a parameter's value, with the schema that applies to it. */
 export interface SchemaPlace {
@@ -24,6 +25,22 @@ export function parameterPlaces(
 ): SchemaPlace[] {
   return schemaPlaces({ properties: parameters }, params, []).slice(1);
 }
+
+/**
+ * The few of them that can refer to something: texts that aren't empty, mappings in the place of a text, and all places
+ * for certificates. They are remembered, because most checks of a spec search them for each service.
+ */
+export const referencePlaces: (
+  blueprint: DescribedParams,
+  params: Readonly<Record<string, unknown>>,
+) => readonly SchemaPlace[] = memoizeByIdentities((blueprint, params) =>
+  parameterPlaces(blueprint, params).filter(
+    ({ schema, value }) =>
+      (typeof value === 'string' && value !== '') ||
+      (schema['type'] === 'string' && isMapping(value)) ||
+      schema['certificateFor'] !== undefined,
+  ),
+);
 
 /** A value and its parts, following `items`, `properties` and `additionalProperties`. */
 export function schemaPlaces(schema: unknown, value: unknown, path: DocumentPath): SchemaPlace[] {

@@ -1,4 +1,5 @@
 import t from 'tap';
+import { builtinBlueprintsDir, loadBlueprints } from '../../index.js';
 import { createBlueprintSet } from '../blueprint/blueprint-set.js';
 import { nodeRanks } from '../manifest/node-ranks.js';
 import { blueprints, complaint, nodes, spec, web } from '../manifest/web-spec.test.support.js';
@@ -144,4 +145,44 @@ t.test('a spec with quoted numbers gives the same manifest', async (t) => {
   t.strictSame(manifestOf(quoted), manifestOf(quoted.replaceAll('"', '')));
   t.equal(parseSpec(spec('blueprint: web\ncount: "2"'), 'cluster.yaml').services['web']?.count, 2);
   t.match(complaint(quoted.replace('8080', '0')), 'port: expected a number >= 1');
+});
+
+t.test('specs share the entries that a change neither names nor affects', async (t) => {
+  const builtin = await loadBlueprints([builtinBlueprintsDir()]);
+  const services = {
+    web: { blueprint: 'nginx', nodes: 'all', params: { listenPort: 8080 }, reachableFrom: 'balancers' },
+    lb: { blueprint: 'haproxy', nodes: ['n1'], params: { service: 'web' } },
+    other: { blueprint: 'nginx', nodes: 'all', params: { listenPort: 81, body: { secret: 'page' } } },
+  };
+  const compile = (changed: object, page = '1') =>
+    compileManifest({
+      spec: parseSpec(JSON.stringify({ cluster: 'c', services: { ...services, ...changed } }), 's'),
+      ...{
+        blueprints: builtin,
+        clusterId: 'c',
+        revision: 1,
+        node: { name: 'n1', site: 's' },
+        secrets: { page },
+      },
+    }).services;
+  const compiledAgain = (changed: object, page?: string): string[] => {
+    const before = compile({});
+    return compile(changed, page).flatMap((entry) => (before.includes(entry) ? [] : entry.name));
+  };
+  t.strictSame(compiledAgain({}), []);
+  t.strictSame(compiledAgain({}, '2'), ['other'], 'a new version of its secret');
+  t.strictSame(compiledAgain({ web: { ...services.web, params: { listenPort: 8080, body: 'new' } } }), [
+    'web',
+  ]);
+  t.strictSame(
+    compiledAgain({ web: { ...services.web, params: { listenPort: 8081 } } }),
+    ['web', 'lb'],
+    'the load balancer follows the port',
+  );
+  t.strictSame(
+    compiledAgain({ lb: { ...services.lb, nodes: ['n1', 'n2'] } }),
+    ['web', 'lb'],
+    'the firewall follows the load balancer',
+  );
+  t.strictSame(compiledAgain({ twin: services.other }), ['twin'], 'an equal definition has its own name');
 });

@@ -2,11 +2,12 @@ import { isDeepStrictEqual } from 'node:util';
 import type { RevisionImages } from '../../artifacts/images/image.js';
 import { problemsError } from '../../base/errors/problems.js';
 import type { Problem } from '../../base/errors/shoal-error.js';
+import { memoizeByIdentity } from '../../base/memoize.js';
 import { isCompiledFrom, withCompiled } from '../adapters/adapters.js';
 import { balancerParamsOf } from '../balancers/balancers.js';
 import type { BlueprintSet, LoadedBlueprint } from '../blueprint/blueprint-set.js';
 import { kindOf, kindOfService } from '../blueprint/kind.js';
-import { parameterPlaces, type SchemaPlace } from '../blueprint/schema-places.js';
+import { referencePlaces, type SchemaPlace } from '../blueprint/schema-places.js';
 import { mainPort, withBackendPort } from '../manifest/backend-ports.js';
 import type {
   Manifest,
@@ -68,6 +69,14 @@ export interface ManifestSources {
 export type ServiceEntries = Map<string, ManifestService>;
 
 /**
+ * The entry that was last compiled from these resolved parameters, by its key in `ServiceEntries`. They stand for a blueprint, a
+ * definition and its overrides on a node. So if the other `inputs` are equal too, the next revision gets the same object.
+ */
+const lastEntries = memoizeByIdentity(
+  (_resolved: Params) => new Map<string, { readonly inputs: string; readonly entry: ManifestService }>(),
+);
+
+/**
  * Compiles the manifest of one node at one revision: its services with parameters and inlined template files,
  * ordered so that each follows the services that it needs. Throws `invalid_input` for problems that
  * `checkSpec` would have found, without positions. `known`: the entries of other nodes, from the same sources. It gets
@@ -103,12 +112,11 @@ export function compileManifest(sources: ManifestSources, known: ServiceEntries 
     }
     const completed = withSessionAffinity(withBackendPort(service, spec, blueprints), spec, blueprints);
     const resolved = resolveParams(blueprint, completed, node);
-    const databases = databasesAmong(parameterPlaces(blueprint, resolved));
+    const databases = databasesAmong(referencePlaces(blueprint, resolved));
     const userOf = (reference: DatabaseReference) => databaseUser(reference, spec, blueprints);
     const params = withImpliedCalls(blueprint, withDatabaseUrls(resolved, databases, userOf));
     for (const { message } of databases.flatMap((one) => databaseMistakes(one, spec, blueprints)))
       problems.push({ message: `services.${name}: ${message}` });
-    problems.push(...paramProblems(name, blueprint, params));
     const placed = placeSecrets(params, secrets, `services.${name}.params`, problems);
     const proxies = usesProxies(blueprint) ? proxiesOf(name, spec, blueprints) : undefined;
     const images = Object.hasOwn(sources.images ?? {}, name) ? sources.images?.[name] : undefined;
@@ -123,9 +131,8 @@ export function compileManifest(sources: ManifestSources, known: ServiceEntries 
         kindOf(blueprints.get(spec.services[needed]?.blueprint ?? '')),
       ),
     );
-    const compiled = {
-      ...compileService(name, service, blueprint, { params, secrets: placed, proxies }),
-      ...placeTexts(parameterPlaces(blueprint, params), databases, sources, isBridged(blueprint, params)),
+    const context = {
+      ...placeTexts(referencePlaces(blueprint, params), databases, sources, isBridged(blueprint, params)),
       ...(images === undefined ? {} : { images }),
       ...(tunnels.length > 0 && { tunnels }),
       ...(firewall && { firewall }),
@@ -133,13 +140,23 @@ export function compileManifest(sources: ManifestSources, known: ServiceEntries 
       ...(service.publicPorts && { publicPorts: service.publicPorts }),
       ...compileLogPolicy(name, service, secrets, problems),
       ...(forwarded.length > 0 && { forwarded }),
-      ...(tasks.length > 0 && { tasks, ...(blueprint.tasks && { taskRunner: blueprint.tasks }) }),
+      ...(tasks.length > 0 && { tasks }),
       ...(proxies === undefined && isPooled(name) ? { pooled: true as const } : {}),
     };
+    // This is all that the entry takes from beyond its own definition and blueprint.
+    const inputs = JSON.stringify([databases.map((one) => userOf(one.reference)), placed, proxies, context]);
+    let last = lastEntries(resolved).get(key);
+    if (last?.inputs !== inputs) {
+      problems.push(...paramProblems(name, blueprint, params));
+      if (problems.length > 0) continue;
+      const own = compileService(name, service, blueprint, { params, secrets: placed, proxies });
+      const runner = tasks.length > 0 && blueprint.tasks && { taskRunner: blueprint.tasks };
+      last = { inputs, entry: withModel({ ...own, ...context, ...runner }) };
+      lastEntries(resolved).set(key, last);
+    }
     if (problems.length > 0) continue;
-    const complete = withModel(compiled);
-    known.set(key, complete);
-    services.push(complete);
+    known.set(key, last.entry);
+    services.push(last.entry);
   }
   if (problems.length > 0) throw problemsError(problems, 'spec-invalid');
   return { format: 1, clusterId, node: node.name, revision, services };

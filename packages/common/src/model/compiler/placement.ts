@@ -7,7 +7,7 @@ import type { ServiceSpec, Spec } from '../spec/spec.js';
 /** Nodes that no service names only differ by their site. */
 const placementsIn = memoizeByIdentity((services: Spec['services']) => ({
   named: namedNodes({ services }),
-  bySite: new Map<string, string>(),
+  known: new Map<string, string>(),
 }));
 
 /** Returns the same text for nodes whose manifests have the same content. */
@@ -16,8 +16,8 @@ export function placementOf({ services }: Pick<Spec, 'services'>, node: NodePlac
     Object.entries(services)
       .flatMap(([name, service]) => (runsOn(service, node) ? placementOfService(name, service, node) : []))
       .join();
-  const { named, bySite } = placementsIn(services);
-  return named.has(node.name) ? find() : getOrAdd(bySite, node.site, find);
+  const { named, known } = placementsIn(services);
+  return getOrAdd(known, named.has(node.name) ? `${node.site} ${node.name}` : node.site, find);
 }
 
 /** Returns the same text for nodes on which a service has the same parameters. */

@@ -1,3 +1,4 @@
+import { createHash } from 'node:crypto';
 import { sha256 } from '../../base/files/sha256.js';
 import { getOrAdd } from '../../base/maps.js';
 import { memoizeByIdentity } from '../../base/memoize.js';
@@ -6,21 +7,40 @@ import type { Manifest, ManifestService } from './manifest.js';
 
 /** The hashed content of a manifest: the canonical JSON of its format and services, without cluster, node and revision. */
 export function manifestContent(manifest: Manifest): Buffer {
-  return contentOf(manifest, bytesOf);
+  return Buffer.concat(piecesOf(manifest, bytesOf));
 }
 
-/** The same for many manifests that share entries. Each entry's bytes are kept as long as the entry. */
+/** The same for many manifests that share entries. The bytes of the entries are cached. */
 export function sharedContent(manifest: Manifest): Buffer {
-  return contentOf(manifest, (entry) => getOrAdd(keptBytes, entry, () => bytesOf(entry)));
+  return Buffer.concat(piecesOf(manifest, cachedBytesOf));
+}
+
+/** The hash of `sharedContent`, without putting that together. */
+export function sharedContentHash(manifest: Manifest): string {
+  const hash = createHash('sha256');
+  for (const piece of piecesOf(manifest, cachedBytesOf)) hash.update(piece);
+  return hash.digest('hex');
 }
 
 const comma = Buffer.from(',');
 const bytesOf = (entry: ManifestService): Buffer => Buffer.from(canonicalJson(entry));
-const keptBytes = new WeakMap<ManifestService, Buffer>();
 
-function contentOf(manifest: Manifest, encode: (entry: ManifestService) => Buffer): Buffer {
+/** How many bytes of entries are cached; beyond that, all are dropped and encoded again. */
+const mostCachedBytes = 128 * 1024 * 1024;
+let cache = { entries: new WeakMap<ManifestService, Buffer>(), bytes: 0 };
+
+function cachedBytesOf(entry: ManifestService): Buffer {
+  if (cache.bytes > mostCachedBytes) cache = { entries: new WeakMap(), bytes: 0 };
+  return getOrAdd(cache.entries, entry, () => {
+    const bytes = bytesOf(entry);
+    cache.bytes += bytes.length;
+    return bytes;
+  });
+}
+
+function piecesOf(manifest: Manifest, encode: (entry: ManifestService) => Buffer): Buffer[] {
   const entries = manifest.services.flatMap((entry) => [comma, encode(entry)]).slice(1);
-  return Buffer.concat([Buffer.from(`${contentHead(manifest)}"services":[`), ...entries, Buffer.from(']}')]);
+  return [Buffer.from(`${contentHead(manifest)}"services":[`), ...entries, Buffer.from(']}')];
 }
 
 /** The hash of a manifest's content, or of a spec's text: SHA-256, hex. */
@@ -73,7 +93,7 @@ export function manifestHash(manifest: Manifest): string {
 }
 
 const hashOf = memoizeByIdentity((entry: ManifestService) =>
-  contentHash(keptBytes.get(entry) ?? canonicalJson(entry)).slice(0, 16),
+  contentHash(cache.entries.get(entry) ?? canonicalJson(entry)).slice(0, 16),
 );
 
 /** Identifies a service's entry in a manifest: 16 hex digits, or `none` without an entry. */

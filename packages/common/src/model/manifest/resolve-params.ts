@@ -1,7 +1,9 @@
 import { coerceQuoted } from '../../base/config/coerce-quoted.js';
 import type { DocumentPath } from '../../base/config/yaml-document.js';
+import { getOrAdd } from '../../base/maps.js';
 import { memoizeByIdentity } from '../../base/memoize.js';
 import type { Blueprint, ParameterSchema } from '../blueprint/blueprint.js';
+import { memoizeByService } from '../spec/intern-services.js';
 import type { Params, ParamValue, ServiceSpec, Spec } from '../spec/spec.js';
 
 /** The part of a node that selectors and overrides use. */
@@ -100,12 +102,25 @@ export function resolveLayers(
   return { params, sourceOf, overrides: layers.slice(1).map(({ path }) => path) };
 }
 
+/** By the paths of their layers. */
+const resolvedStacks = memoizeByService(() => new Map<string, ResolvedParams>());
+
+/** `resolveLayers` for layers of this service. Callers ask for each node and revision, and get the same object. */
+function resolveStack(
+  blueprint: Pick<Blueprint, 'parameters'>,
+  service: ServiceSpec,
+  layers: readonly ParamLayer[],
+): ResolvedParams {
+  const key = layers.map(({ path }) => path.join(' ')).join(' ');
+  return getOrAdd(resolvedStacks(blueprint, service), key, () => resolveLayers(blueprint, layers));
+}
+
 /**
  * The parameters of a service on one node: the blueprint's defaults, overridden by `params`, then `perSite`,
  * then `perNode`. Parameters without a value are left out.
  */
 export function resolveParams(blueprint: Blueprint, service: ServiceSpec, node: NodePlace): Params {
-  return resolveLayers(blueprint, paramLayers(service, node)).params;
+  return resolveStack(blueprint, service, paramLayers(service, node)).params;
 }
 
 /** The parameters that `params` gives, and those that each override gives on top of it. */
@@ -116,7 +131,7 @@ export function resolveEachLayer(
   const layers = paramLayers(service);
   const base = layers.slice(0, 1);
   const stacks = [base, ...layers.slice(1).map((layer) => [...base, layer])];
-  return stacks.map((stack) => resolveLayers(blueprint, stack));
+  return stacks.map((stack) => resolveStack(blueprint, service, stack));
 }
 
 /**
@@ -132,6 +147,5 @@ export function resolveOnNodes(
   const placed = hasOverrides ? nodes.filter((node) => runsOn(service, node)) : [];
   const stacks = placed.map((node) => paramLayers(service, node));
   if (stacks.length === 0) stacks.push(paramLayers(service).slice(0, 1));
-  const distinct = new Map(stacks.map((layers) => [JSON.stringify(layers.map(({ path }) => path)), layers]));
-  return [...distinct.values()].map((layers) => resolveLayers(blueprint, layers));
+  return [...new Set(stacks.map((layers) => resolveStack(blueprint, service, layers)))];
 }

@@ -11,7 +11,7 @@ import { keyIn, paramLayers, resolveLayers, runsOn } from '../manifest/resolve-p
 import type { Spec } from '../spec/spec.js';
 import { usedVariables } from '../template/used-variables.js';
 import { portsClash } from './listening-port.js';
-import { familyOf, type NodeWithAddress, type SpecPort, SpecPorts, textsOfPort } from './spec-ports.js';
+import { familyOf, type NodeWithAddress, type SpecPort, sharedSpecPorts, textsOfPort } from './spec-ports.js';
 
 /** Two services that need the same port on the same nodes. */
 interface Clash {
@@ -21,8 +21,6 @@ interface Clash {
   readonly port: SpecPort;
   readonly nodes: NodeWithAddress[];
 }
-
-const supervisors = ['systemd', 'process'] as const;
 
 /**
  * Rejects a spec in which two services on a node need the same port, according to the `ports` of their
@@ -62,7 +60,7 @@ async function clashesOf(
   const services = Object.entries(spec.services).flatMap(([name, service]) => {
     const blueprint = blueprints.get(service.blueprint);
     if (blueprint?.ports === undefined || service.count !== undefined) return [];
-    return [{ name, service, ports: new SpecPorts(name, service, blueprint) }];
+    return [{ name, service, ports: sharedSpecPorts(name, service, blueprint) }];
   });
   const found = new Map<string, Clash>();
   /** Kinds of nodes whose ports can't clash, whatever their addresses are. */
@@ -74,15 +72,14 @@ async function clashesOf(
     if (safe.has(kind)) continue;
     // Rendering never waits, so many nodes would hold up everything else.
     await setImmediate();
-    const [used = [], others = []] = await Promise.all(
-      supervisors.map((supervisor) =>
-        Promise.all(
-          placed.map(async ({ name, ports }) => ({ name, ports: await ports.on(node, supervisor) })),
-        ),
-      ),
-    );
-    if (!placed.some(({ ports }) => ports.isPerNode) && !repeatsNumber(used)) safe.add(kind);
-    const certain = new Set(clashesOn(node, others).map(keyOf));
+    const portsWith = (supervisor: 'systemd' | 'process') =>
+      Promise.all(placed.map(async ({ name, ports }) => ({ name, ports: await ports.on(node, supervisor) })));
+    const used = await portsWith('systemd');
+    if (!repeatsNumber(used)) {
+      if (!placed.some(({ ports }) => ports.isPerNode)) safe.add(kind);
+      continue;
+    }
+    const certain = new Set(clashesOn(node, await portsWith('process')).map(keyOf));
     for (const clash of clashesOn(node, used)) {
       const key = keyOf(clash);
       if (!certain.has(key)) continue;

@@ -1,8 +1,10 @@
 import { isIPv6 } from 'node:net';
+import { getOrAdd } from '../../base/maps.js';
 import { memoizeByIdentity } from '../../base/memoize.js';
 import type { Blueprint, PortDefinition } from '../blueprint/blueprint.js';
 import { type NodePlace, resolveParams } from '../manifest/resolve-params.js';
 import { withReferencesAsText } from '../references/parameters.js';
+import { memoizeByService } from '../spec/intern-services.js';
 import type { ServiceSpec } from '../spec/spec.js';
 import { evaluateCondition } from '../template/condition.js';
 import { orderVariables } from '../template/order-variables.js';
@@ -80,6 +82,13 @@ export class SpecPorts {
     const params = withReferencesAsText(this.#blueprint, resolveParams(this.#blueprint, this.#service, node));
     return renderKnownPorts(this.#blueprint, { ...facts, params, service: { name: this.#name } });
   }
+}
+
+const portsByName = memoizeByService(() => new Map<string, SpecPorts>());
+
+/** The `SpecPorts` that all specs with this service share, so that only a changed service is rendered. */
+export function sharedSpecPorts(name: string, service: ServiceSpec, blueprint: Blueprint): SpecPorts {
+  return getOrAdd(portsByName(blueprint, service), name, () => new SpecPorts(name, service, blueprint));
 }
 
 type PortTemplates = Pick<Blueprint, 'ports' | 'variables'>;

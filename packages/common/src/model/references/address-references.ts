@@ -1,11 +1,11 @@
 import { isMapping } from '../../base/config/is-mapping.js';
 import type { DocumentPath } from '../../base/config/yaml-document.js';
-import { memoizeByIdentity } from '../../base/memoize.js';
 import type { Blueprint } from '../blueprint/blueprint.js';
 import type { BlueprintSet } from '../blueprint/blueprint-set.js';
-import { parameterPlaces, type SchemaPlace } from '../blueprint/schema-places.js';
+import { referencePlaces, type SchemaPlace } from '../blueprint/schema-places.js';
 import type { CallOptions } from '../manifest/manifest.js';
 import { resolveEachLayer } from '../manifest/resolve-params.js';
+import { memoizeByService } from '../spec/intern-services.js';
 import { dependsOn } from '../spec/service-order.js';
 import type { ServiceSpec, Spec } from '../spec/spec.js';
 import { type DatabaseReference, databasesAmong } from './database-urls.js';
@@ -89,20 +89,18 @@ export function addressReferencesByLayer(
   blueprints: Parameters<typeof addressReferences>[1],
 ): readonly (readonly AddressReference[])[] {
   const blueprint = blueprints.get(service.blueprint);
-  return blueprint === undefined ? [] : referencesWith(blueprint)(service);
+  return blueprint === undefined ? [] : knownReferences(blueprint, service);
 }
 
 /** Most checks of a spec ask for them, and each search walks through all parameters. */
-const referencesWith = memoizeByIdentity((blueprint: Pick<Blueprint, 'parameters'>) =>
-  memoizeByIdentity((service: ServiceSpec) => findReferences(service, blueprint)),
-);
+const knownReferences = memoizeByService(findReferences);
 
 function findReferences(
-  service: ServiceSpec,
   blueprint: Pick<Blueprint, 'parameters'>,
+  service: ServiceSpec,
 ): AddressReference[][] {
   return resolveEachLayer(blueprint, service).map(({ params, sourceOf }) => {
-    const places = parameterPlaces(blueprint, params);
+    const places = referencePlaces(blueprint, params);
     const implied = impliedCalls(places, params).map(
       ({ path, name, options }): AddressReference => ({
         ...{ path, name, key: 'address', via: 'proxy', isImplied: true },

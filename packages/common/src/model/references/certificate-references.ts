@@ -2,7 +2,7 @@ import { isMapping } from '../../base/config/is-mapping.js';
 import type { DocumentPath } from '../../base/config/yaml-document.js';
 import type { Blueprint } from '../blueprint/blueprint.js';
 import type { BlueprintSet } from '../blueprint/blueprint-set.js';
-import { parameterPlaces, type SchemaPlace } from '../blueprint/schema-places.js';
+import { referencePlaces, type SchemaPlace } from '../blueprint/schema-places.js';
 import { resolveEachLayer } from '../manifest/resolve-params.js';
 import type { PlacedReference } from '../secrets/references.js';
 import type { Params, Spec } from '../spec/spec.js';
@@ -24,7 +24,7 @@ export function certificateReferences(
   blueprint: Pick<Blueprint, 'parameters'>,
   params: Params,
 ): PlacedReference[] {
-  return referencesAmong(parameterPlaces(blueprint, params));
+  return referencesAmong(referencePlaces(blueprint, params));
 }
 
 /** A place whose schema has `certificateFor`. */
@@ -43,7 +43,7 @@ export function certificatePlaces(
   blueprint: Pick<Blueprint, 'parameters'>,
   params: Params,
 ): CertificatePlace[] {
-  return parameterPlaces(blueprint, params).flatMap((place) => {
+  return referencePlaces(blueprint, params).flatMap((place) => {
     const sibling = place.schema['certificateFor'];
     if (typeof sibling !== 'string') return [];
     const hosts = [place.siblings[sibling]].flat().filter((host) => typeof host === 'string');

@@ -1,6 +1,7 @@
 import { isMapping } from '../../base/config/is-mapping.js';
 import type { DocumentPath } from '../../base/config/yaml-document.js';
-import { type DescribedParams, parameterPlaces, type SchemaPlace } from '../blueprint/schema-places.js';
+import { memoizeByIdentity } from '../../base/memoize.js';
+import { type DescribedParams, referencePlaces, type SchemaPlace } from '../blueprint/schema-places.js';
 import type { CallOptions } from '../manifest/manifest.js';
 import type { Params } from '../spec/spec.js';
 import { replaceAt } from './certificate-references.js';
@@ -54,7 +55,7 @@ function mappedUrl(
 
 /** The parameters with a reference in the place of each implied call; the same object if there are none. */
 export function withImpliedCalls(blueprint: DescribedParams, params: Params): Params {
-  return impliedCalls(parameterPlaces(blueprint, params), params).reduce((next, call) => {
+  return impliedCalls(referencePlaces(blueprint, params), params).reduce((next, call) => {
     const { place, name, options, urlPath } = call;
     const reference = { address: name, via: 'proxy', ...options };
     const value = urlPath === undefined ? reference : { text: ['http://', reference, urlPath] };
@@ -64,10 +65,12 @@ export function withImpliedCalls(blueprint: DescribedParams, params: Params): Pa
 
 /** The paths of the entries in the parameters that `mappedBy` names. */
 export function mappingEntries({ parameters }: DescribedParams, params: Params): DocumentPath[] {
-  return [...new Set(mappingsIn(parameters))].flatMap((name) =>
+  return mappingParameters(parameters).flatMap((name) =>
     Object.keys(isMapping(params[name]) ? params[name] : {}).map((key) => [name, key]),
   );
 }
+
+const mappingParameters = memoizeByIdentity((parameters: object) => [...new Set(mappingsIn(parameters))]);
 
 function mappingsIn(schema: unknown): string[] {
   return Object.entries(isMapping(schema) ? schema : {}).flatMap(([key, part]) =>

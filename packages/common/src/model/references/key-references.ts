@@ -1,6 +1,6 @@
 import { isMapping } from '../../base/config/is-mapping.js';
 import type { Blueprint } from '../blueprint/blueprint.js';
-import { parameterPlaces, type SchemaPlace } from '../blueprint/schema-places.js';
+import { referencePlaces, type SchemaPlace } from '../blueprint/schema-places.js';
 import type { ManifestSigningKey } from '../manifest/manifest.js';
 import type { Params } from '../spec/spec.js';
 
@@ -19,7 +19,7 @@ export function signingKeyReferences(
   blueprint: Pick<Blueprint, 'parameters'>,
   params: Params,
 ): ManifestSigningKey[] {
-  return keyReferencesAmong(parameterPlaces(blueprint, params));
+  return keyReferencesAmong(referencePlaces(blueprint, params));
 }
 
 /** A set that is needed. `isPublic`: without its private keys. */

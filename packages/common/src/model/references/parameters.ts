@@ -6,7 +6,7 @@ import { compileSchema, ownKeywords, schemaRules, type Validator } from '../../b
 import type { DocumentPath } from '../../base/config/yaml-document.js';
 import { getOrAdd } from '../../base/maps.js';
 import type { ParameterSchema } from '../blueprint/blueprint.js';
-import { type DescribedParams, parameterPlaces, schemaPlaces } from '../blueprint/schema-places.js';
+import { type DescribedParams, referencePlaces, schemaPlaces } from '../blueprint/schema-places.js';
 import {
   isSecretReference,
   type PlacedReference,
@@ -91,8 +91,8 @@ export function withReferencesAsText(
   written: Params,
   secret?: (name: string) => string,
 ): Params {
-  const params = withDatabaseUrls(written, databasesAmong(parameterPlaces(blueprint, written)));
-  const places = parameterPlaces(blueprint, params);
+  const params = withDatabaseUrls(written, databasesAmong(referencePlaces(blueprint, written)));
+  const places = referencePlaces(blueprint, params);
   const joins = joinedTextsAmong(places);
   const named = [
     ...referencesAmong(places).map(({ path, name }) => ({ path, name: `{ certificate: ${name} }` })),

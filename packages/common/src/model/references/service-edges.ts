@@ -1,7 +1,7 @@
 import type { DocumentPath } from '../../base/config/yaml-document.js';
 import { firstOfEach } from '../../base/maps.js';
 import type { SpecContent } from '../blueprint/blueprint-set.js';
-import { parameterPlaces } from '../blueprint/schema-places.js';
+import { referencePlaces } from '../blueprint/schema-places.js';
 import { mainPort, withBackendPort } from '../manifest/backend-ports.js';
 import { resolveEachLayer } from '../manifest/resolve-params.js';
 import { withSessionAffinity } from '../manifest/session-affinity.js';
@@ -55,7 +55,7 @@ function edgesByName(from: string, service: ServiceSpec, { spec, blueprints }: S
   // A pool's port and stickiness have defaults that depend on the service behind it.
   const completed = withSessionAffinity(withBackendPort(service, spec, blueprints), spec, blueprints);
   const edges = resolveEachLayer(blueprint, completed).flatMap(({ params, sourceOf }) =>
-    parameterPlaces(blueprint, params).flatMap(({ path, schema: { refersTo }, value: to }): Edge | [] => {
+    referencePlaces(blueprint, params).flatMap(({ path, schema: { refersTo }, value: to }): Edge | [] => {
       if (typeof to !== 'string' || to === '') return [];
       if (refersTo === 'service') {
         const pool = Object.hasOwn(spec.services, to) ? poolAt(from, to, params, path) : undefined;

@@ -11,9 +11,9 @@ import type { BlueprintSet } from '../blueprint/blueprint-set.js';
 import { withOffSite } from '../compiler/off-site.js';
 import { withSharedData } from '../compiler/shared-data.js';
 import { withBackendPort } from '../manifest/backend-ports.js';
-import { type NodePlace, resolveOnNodes } from '../manifest/resolve-params.js';
+import { type NodePlace, type ResolvedParams, resolveOnNodes } from '../manifest/resolve-params.js';
 import { withReferencesAsText } from '../references/parameters.js';
-import type { Params, ServiceSpec, Spec } from '../spec/spec.js';
+import type { Params, Spec } from '../spec/spec.js';
 import { renderTemplate } from '../template/render-template.js';
 
 /** One line of the output of a blueprint's `checks`. */
@@ -63,6 +63,12 @@ function pathIn(value: unknown, words: readonly string[]): DocumentPath {
 }
 
 /**
+ * The names of the spec's services, joined, beside which these parameters have last passed. Checks see nothing else, and
+ * a service that hasn't changed resolves to the same object again.
+ */
+const passedBeside = new WeakMap<ResolvedParams, string>();
+
+/**
  * Runs the `checks` of the blueprints in a spec that `checkSpec` has accepted. Throws `invalid_input` with
  * the first problems and their positions in `source`, the spec's document.
  */
@@ -74,15 +80,19 @@ export async function runBlueprintChecks(
 ): Promise<void> {
   const problems = [];
   const names = Object.keys(spec.services);
+  const beside = names.join();
   // The checks of a login's blueprints are about what the user wrote.
   const { services } = withOffSite(withSharedData(spec, blueprints), blueprints);
   for (const [name, service] of Object.entries(services)) {
     const blueprint = blueprints.get(service.blueprint);
     if (blueprint === undefined || (blueprint.checks ?? blueprint.adapter) === undefined) continue;
+    const variants = resolveOnNodes(blueprint, withBackendPort(service, spec, blueprints), nodes);
+    if (variants.every((variant) => passedBeside.get(variant) === beside)) continue;
     // Rendering never waits, so hundreds of services would hold up everything else.
     await setImmediate();
-    const complete = withBackendPort(service, spec, blueprints);
-    for (const failed of await failedOnNodes(blueprint, complete, nodes, names)) {
+    const failures = await failedInVariants(blueprint, variants, names);
+    if (failures.length === 0) for (const variant of variants) passedBeside.set(variant, beside);
+    for (const failed of failures) {
       if (hasEnoughProblems(problems)) throw problemsError(problems, 'spec-invalid');
       const path = ['services', name, ...failed.path];
       const position = source.positionOf(path, failed.path.length === 0 ? 'key' : 'value');
@@ -93,14 +103,13 @@ export async function runBlueprintChecks(
 }
 
 /** Paths are within the service. A problem that only an override causes names the override. */
-async function failedOnNodes(
+async function failedInVariants(
   blueprint: Blueprint,
-  service: ServiceSpec,
-  nodes: readonly NodePlace[],
+  resolved: readonly ResolvedParams[],
   services: readonly string[],
 ): Promise<FailedCheck[]> {
   // A service without nodes may lack required parameters.
-  const variants = resolveOnNodes(blueprint, service, nodes).filter(({ params }) =>
+  const variants = resolved.filter(({ params }) =>
     Object.keys(blueprint.parameters).every((name) => Object.hasOwn(params, name)),
   );
   const results = new Map<string, readonly FailedCheck[]>();

@@ -1,11 +1,13 @@
 import { pointer } from '../../base/config/validate.js';
 import type { YamlDocument } from '../../base/config/yaml-document.js';
 import { problemsError } from '../../base/errors/problems.js';
+import { getOrAdd } from '../../base/maps.js';
+import { memoizeByIdentity } from '../../base/memoize.js';
 import { listed } from '../../base/text/listed.js';
 import type { Blueprint } from '../blueprint/blueprint.js';
 import type { BlueprintSet } from '../blueprint/blueprint-set.js';
-import { type NodePlace, paramLayers, resolveLayers, runsOn } from '../manifest/resolve-params.js';
-import type { ServiceSpec, Spec } from '../spec/spec.js';
+import { type NodePlace, resolveParams, runsOn } from '../manifest/resolve-params.js';
+import type { Params, ServiceSpec, Spec } from '../spec/spec.js';
 import { renderTemplate } from '../template/render-template.js';
 import { usedVariables } from '../template/used-variables.js';
 
@@ -75,6 +77,14 @@ async function clashesOf({ spec, blueprints }: Content, nodes: readonly NodePlac
   return [...clashes.values()];
 }
 
+/** Whether a blueprint's unit follows from a service's name and parameters alone. */
+const hasKnownUnit = memoizeByIdentity(async ({ process: { unit = '' } }: Blueprint) =>
+  (await usedVariables(unit)).every(({ path: [root] }) => root === 'params' || root === 'service'),
+);
+
+/** By the service's name. Resolved parameters belong to one blueprint, and are the same object in each revision. */
+const renderedUnits = memoizeByIdentity((_params: Params) => new Map<string, Promise<string>>());
+
 /** A service's unit by the names of its nodes. Empty if that depends on more than its name and parameters. */
 export async function unitsOf(
   name: string,
@@ -83,17 +93,13 @@ export async function unitsOf(
   nodes: readonly NodePlace[],
 ): Promise<Map<string, string>> {
   const { unit: template = '' } = blueprint.process;
-  const [units, byLayers] = [new Map<string, string>(), new Map<string, string>()];
-  const used = await usedVariables(template);
-  if (used.some(({ path: [root] }) => root !== 'params' && root !== 'service')) return units;
+  const units = new Map<string, string>();
+  if (!(await hasKnownUnit(blueprint))) return units;
   for (const node of nodes.filter((one) => runsOn(service, one))) {
-    const layers = paramLayers(service, node);
-    const key = layers.map(({ path }) => path).join();
-    if (!byLayers.has(key)) {
-      const context = { params: resolveLayers(blueprint, layers).params, service: { name } };
-      byLayers.set(key, await renderTemplate(template, 'process.unit', context).catch(() => ''));
-    }
-    const unit = byLayers.get(key);
+    const params = resolveParams(blueprint, service, node);
+    const unit = await getOrAdd(renderedUnits(params), name, () =>
+      renderTemplate(template, 'process.unit', { params, service: { name } }).catch(() => ''),
+    );
     if (unit) units.set(node.name, unit);
   }
   return units;

@@ -1,10 +1,11 @@
 import { validate } from '../../base/config/validate.js';
 import { compileSchema, type Validator } from '../../base/config/validator.js';
-import { parseYaml, parseYamlAsync, type YamlDocument } from '../../base/config/yaml-document.js';
+import { parseYaml, type YamlDocument } from '../../base/config/yaml-document.js';
 import { withInherited } from './extends.js';
 import { SizeBudget } from './size-budget.js';
 import type { ServiceSpec, Spec } from './spec.js';
 import { specSchema } from './spec-schema.js';
+import { parseSpecYaml } from './spec-yaml.js';
 
 /** Validates values against `specSchema`. */
 export const specValidator: Validator<Spec> = compileSchema<Spec>(specSchema);
@@ -14,9 +15,9 @@ export function parseSpec(text: string, file: string): Spec {
   return specOf(parseYaml(text, file));
 }
 
-/** `parseSpec` with `parseYamlAsync`. `limit`: for a `SizeBudget`; default: none. */
+/** `parseSpec` with `parseSpecYaml`. `limit`: for a `SizeBudget`; default: none. */
 export async function parseSpecAsync(text: string, file: string, limit?: number): Promise<Spec> {
-  const document = await parseYamlAsync(text, file);
+  const document = await parseSpecYaml(text, file);
   return specOf(document, limit === undefined ? undefined : budgetFor(document, limit));
 }
 

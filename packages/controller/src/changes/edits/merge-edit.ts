@@ -2,10 +2,10 @@ import { isDeepStrictEqual } from 'node:util';
 import {
   completeSpec,
   listed,
-  parseYamlAsync,
+  parseSpecYaml,
   ShoalError,
   type Spec,
-  setInYamlAsync,
+  setInSpecYaml,
   specValidator,
   type ValueEdit,
   validate,
@@ -27,7 +27,7 @@ export function copyEdit(path: readonly string[], key: string, source: object): 
 }
 
 async function parse(text: string, file: string) {
-  const document = await parseYamlAsync(text, file);
+  const document = await parseSpecYaml(text, file);
   const written: Spec = validate(document, specValidator);
   const { services, ...sections } = written;
   return { services, sections, spec: completeSpec(written, document) };
@@ -58,7 +58,7 @@ export async function mergeEdit(
     ...changed.map((name) => copyEdit(['services'], name, edited.services)),
     ...sections.map((key) => copyEdit([], key, edited.sections)),
   ];
-  const merged = conflicts.length === 0 ? await setInYamlAsync(texts.current, edits) : undefined;
+  const merged = conflicts.length === 0 ? await setInSpecYaml(texts.current, edits) : undefined;
   if (merged !== undefined) return { text: merged.text, services };
   throw new ShoalError(
     'spec-outdated',

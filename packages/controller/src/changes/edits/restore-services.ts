@@ -2,9 +2,9 @@ import {
   type BlueprintSet,
   loadYaml,
   parseSpecAsync,
-  parseYamlAsync,
+  parseSpecYaml,
   type Spec,
-  setInYamlAsync,
+  setInSpecYaml,
   type ValueEdit,
   withEdits,
 } from '@shoal/common';
@@ -39,7 +39,7 @@ type Sources = ReadonlyMap<string, Snapshot>;
 export async function restoreEdits(spec: Spec, sources: Sources): Promise<ValueEdit[]> {
   const edits: ValueEdit[] = [];
   for (const source of new Set(sources.values())) {
-    const { services, signingKeys = {} } = (await parseYamlAsync(source.text, source.file)).value as Spec;
+    const { services, signingKeys = {} } = (await parseSpecYaml(source.text, source.file)).value as Spec;
     for (const name of [...sources.keys()].filter((one) => sources.get(one) === source)) {
       const uses = (key: string) => JSON.stringify(services[name])?.includes(`"signingKey":"${key}"`);
       const keys = Object.keys(signingKeys).filter((key) => uses(key) && !spec.signingKeys?.[key]);
@@ -62,9 +62,9 @@ export async function forceEdits(
   file: string,
   edits: readonly ValueEdit[],
 ): Promise<{ text: string; value: unknown; isRewritten: boolean }> {
-  const edited = await setInYamlAsync(text, edits);
+  const edited = await setInSpecYaml(text, edits);
   if (edited) return { ...edited, isRewritten: false };
-  const value = withEdits((await parseYamlAsync(text, file)).value, edits);
+  const value = withEdits((await parseSpecYaml(text, file)).value, edits);
   return { text: loadYaml().stringify(value), value, isRewritten: true };
 }
 

@@ -38,7 +38,7 @@ export interface UploadCatalogDeps {
 export class UploadCatalog {
   readonly #deps: UploadCatalogDeps;
   /** By a manifest's content, which equal nodes share. */
-  readonly #downloads = new WeakMap<Buffer, Promise<Download[]>>();
+  readonly #downloads = new WeakMap<object, Promise<Download[]>>();
 
   constructor(deps: UploadCatalogDeps) {
     this.#deps = deps;
@@ -102,7 +102,9 @@ export class UploadCatalog {
       const content = await manifests.content(revision).catch(() => undefined);
       const compiled = place && content && manifests.at(place, revision);
       if (compiled === undefined || compiled instanceof ShoalError) continue;
-      const found = getOrAdd(this.#downloads, compiled.content, () => manifestDownloads(compiled.manifest));
+      const found = getOrAdd(this.#downloads, compiled.manifest.services, () =>
+        manifestDownloads(compiled.manifest),
+      );
       all.push(...(await found).map((one) => ({ ...one, revision })));
     }
     return all;

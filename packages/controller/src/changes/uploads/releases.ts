@@ -6,7 +6,7 @@ import {
   ShoalError,
   type Spec,
   scopeListHas,
-  setInYamlAsync,
+  setInSpecYaml,
   shortUpload,
   type UploadUse,
   uploadChecksum,
@@ -69,7 +69,7 @@ export class Releases {
       newest: new Map(own.toReversed().map(({ service, reference }) => [service, reference])),
     });
     if (edits.length === 0) return { document, warnings };
-    const edited = await setInYamlAsync(document.text, edits);
+    const edited = await setInSpecYaml(document.text, edits);
     if (edited !== undefined) return { document: { ...document, ...edited }, warnings };
     const names = [...new Set(edits.map(({ path }) => path[1]))].join(', ');
     throw new ShoalError(

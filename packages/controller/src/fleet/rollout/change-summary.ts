@@ -1,6 +1,8 @@
 import {
   changeRanks,
   holdersFirst,
+  type ManifestService,
+  memoizeByIdentities,
   ShoalError,
   type Spec,
   serviceHash,
@@ -8,14 +10,16 @@ import {
 } from '@shoal/common';
 import type { CompiledManifest } from '../../records/manifests/compiler.js';
 import type { Manifests, NodePlace } from '../../records/manifests/manifests.js';
+import { entriesByName } from '../../records/manifests/mixed-manifests.js';
 import type { InstanceChange } from '../nodes/observed-node.js';
 import { instanceChanges } from './replacements.js';
 
 type Compiled = CompiledManifest | ShoalError | undefined;
 
-function servicesOf(compiled: Compiled): Map<string, string> {
-  if (compiled === undefined || ShoalError.is(compiled)) return new Map();
-  return new Map(compiled.manifest.services.map((service) => [service.name, serviceHash(service)]));
+const none: readonly ManifestService[] = [];
+
+function servicesOf(compiled: Compiled): readonly ManifestService[] {
+  return compiled === undefined || ShoalError.is(compiled) ? none : compiled.manifest.services;
 }
 
 /**
@@ -26,18 +30,16 @@ export function touchedServices(
   isOwn: (service: string) => boolean = () => true,
 ): ReadonlySet<string> {
   const touched = new Set<string>();
-  const seen = new Set<string>();
-  for (const [before, after] of pairs) {
-    // Thousands of nodes have the same two manifests.
-    const key = [before, after].map((one) => (ShoalError.is(one) ? '' : one?.hash)).join();
-    if (seen.has(key)) continue;
-    seen.add(key);
-    const old = servicesOf(before);
-    const next = servicesOf(after);
-    for (const name of new Set([...old.keys(), ...next.keys()])) {
-      if (old.get(name) !== next.get(name) && isOwn(name)) touched.add(name);
-    }
-  }
+  // Thousands of nodes have the same two lists of services.
+  const compare = memoizeByIdentities(
+    (before: readonly ManifestService[], after: readonly ManifestService[]) => {
+      const [old, next] = [entriesByName(before), entriesByName(after)];
+      for (const { name } of [...before, ...after])
+        if (serviceHash(old.get(name)) !== serviceHash(next.get(name)) && isOwn(name)) touched.add(name);
+      return true;
+    },
+  );
+  for (const [before, after] of pairs) compare(servicesOf(before), servicesOf(after));
   return touched;
 }
 

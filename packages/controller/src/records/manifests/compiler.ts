@@ -4,15 +4,20 @@ import {
   formerNameAt,
   getOrAdd,
   type Manifest,
+  type ManifestService,
+  memoizeByIdentity,
   placementOf,
   type ServiceEntries,
   ShoalError,
+  serviceHash,
   sharedContent,
+  sharedContentHash,
 } from '@shoal/common';
 import type { NodePlace, RevisionContent } from './manifests.js';
 
 /** A node's manifest at a revision. */
 export interface CompiledManifest {
+  /** Nodes with the same placement share the list of its services. */
   readonly manifest: Manifest;
   /** Content hash, hex. */
   readonly hash: string;
@@ -20,13 +25,53 @@ export interface CompiledManifest {
   readonly content: Buffer;
 }
 
+/** What has been computed for a list of services so far. The bytes stay as long as an offer or a delta needs them. */
+interface Content {
+  hash?: string;
+  bytes?: WeakRef<Buffer>;
+}
+
+/** How many contents are remembered; beyond that, all are dropped and computed again. */
+const keptContents = 50_000;
+/** By a digest of their services' hashes, so that a node which a revision doesn't change isn't hashed again. */
+const contents = new Map<string, Content>();
+
+const contentOf = memoizeByIdentity((services: readonly ManifestService[]): Content => {
+  if (contents.size >= keptContents) contents.clear();
+  return getOrAdd(contents, contentHash(services.map(serviceHash).join()), () => ({}));
+});
+
+/**
+ * Hash and content are computed on first use. They take as long as the node has services, and most manifests never need
+ * them: those of queued revisions, for example, are only compared by service.
+ */
+export class LazyManifest implements CompiledManifest {
+  readonly manifest: Manifest;
+  readonly #content: Content;
+
+  /** @throws ShoalError like `canonicalJson` */
+  constructor(manifest: Manifest) {
+    this.manifest = manifest;
+    this.#content = contentOf(manifest.services);
+  }
+
+  get hash(): string {
+    this.#content.hash ??= sharedContentHash(this.manifest);
+    return this.#content.hash;
+  }
+
+  get content(): Buffer {
+    const bytes = this.#content.bytes?.deref() ?? sharedContent(this.manifest);
+    this.#content.bytes = new WeakRef(bytes);
+    return bytes;
+  }
+}
+
 /** What the compilers of one content share, whatever their revisions' numbers are. */
 export class CompileCache {
   readonly entries: ServiceEntries = new Map();
   /** By placement. The manifests have the node and the revision that were compiled first. */
   readonly groups: Map<string, CompiledManifest | ShoalError> = new Map();
-  /** Size of their contents. */
-  bytes = 0;
 }
 
 /** Compiles the manifests of a spec. Equal services are compiled once, and so are equal nodes; most differ only by name. */
@@ -35,8 +80,6 @@ export class SpecCompiler {
   readonly #clusterId: string;
   readonly #revision: number;
   readonly #cache: CompileCache;
-  /** By site, then by name. */
-  readonly #nodes = new Map<string, Map<string, CompiledManifest | ShoalError>>();
 
   /** `revision`: the number in the manifests. */
   constructor(
@@ -51,26 +94,13 @@ export class SpecCompiler {
     this.#revision = revision;
   }
 
-  /** Size of all cached contents in bytes. */
-  get bytes(): number {
-    return this.#cache.bytes;
-  }
-
   /** The node's manifest, or the error if it can't be compiled for this node. */
   compile(node: NodePlace): CompiledManifest | ShoalError {
-    const ofSite = this.#nodes.get(node.site) ?? new Map<string, CompiledManifest | ShoalError>();
     // A renamed node keeps what earlier revisions gave it, for example when a rollout is undone.
     const former = this.#revision === 0 ? undefined : formerNameAt(node, this.#revision);
-    const key = former === undefined ? node.name : `${node.name} ${former.name}`;
-    const known = ofSite.get(key);
-    if (known !== undefined) return known;
     const shared = this.#shared({ name: former?.name ?? node.name, site: node.site });
-    const made = ShoalError.is(shared)
-      ? shared
-      : { ...shared, manifest: { ...shared.manifest, node: node.name, revision: this.#revision } };
-    ofSite.set(key, made);
-    this.#nodes.set(node.site, ofSite);
-    return made;
+    if (ShoalError.is(shared)) return shared;
+    return new LazyManifest({ ...shared.manifest, node: node.name, revision: this.#revision });
   }
 
   /** The manifest of any node with the same content. */
@@ -82,9 +112,7 @@ export class SpecCompiler {
     try {
       const [clusterId, revision] = [this.#clusterId, this.#revision];
       const manifest = compileManifest({ ...this.#source, clusterId, node, revision }, this.#cache.entries);
-      const content = sharedContent(manifest);
-      this.#cache.bytes += content.length;
-      return { manifest, hash: contentHash(content), content };
+      return new LazyManifest(manifest);
     } catch (error) {
       return ShoalError.from(error);
     }

@@ -11,6 +11,7 @@ import type {
 import {
   blueprintHash,
   getOrAdd,
+  internServices,
   manifestHead,
   manifestPayload,
   parseSpecAsync,
@@ -28,7 +29,7 @@ import { keys } from '../../base/store/keys.js';
 import type { Store, Write } from '../../base/store/store.js';
 import { CompileCache, type CompiledManifest, SpecCompiler } from './compiler.js';
 import type { ServiceRevisions } from './mixed-manifests.js';
-import { MixedManifests } from './mixed-manifests.js';
+import { mixManifests } from './mixed-manifests.js';
 import type { RevisionRecord, Revisions } from './revisions.js';
 
 /** A node's name and site. */
@@ -74,13 +75,6 @@ export function asWritten({ spec, written = spec, blueprints, secrets }: Revisio
   return { spec: written, blueprints, secrets };
 }
 
-/**
- * Cached manifest contents of all revisions, bytes. Beyond that, the least recently used revision is dropped
- * and compiled again when needed.
- */
-const keptBytes = 256 * 1024 * 1024;
-/** How many revisions have cached manifests, besides the needed ones. */
-const keptRevisions = 32;
 /** How many revisions stay prepared besides those that are needed. */
 const spareRevisions = 16;
 /** How many blueprints are cached. */
@@ -104,7 +98,7 @@ export function snapshotBlueprints(
     if (loaded === undefined) throw new ShoalError('spec-blueprint-missing', `Unknown blueprint "${name}"`);
     const hash = blueprintHash(loaded);
     hashes[name] = hash;
-    writes.set(hash, putJson(keys.blueprint(hash), { ...loaded, directory: '' }));
+    getOrAdd(writes, hash, () => putJson(keys.blueprint(hash), { ...loaded, directory: '' }));
   }
   return { hashes, writes: [...writes.values()] };
 }
@@ -118,11 +112,7 @@ export class Manifests {
   /** The most recently prepared is the last. */
   readonly #contents = new Map<number, RevisionContent>();
   /** By revision. */
-  readonly #compilers = new Map<number, { readonly compiler: SpecCompiler; lastUse: number }>();
-  readonly #mixes = new MixedManifests();
-  /** How many revisions were needed at the last `evict`. */
-  #needed = 0;
-  #uses = 0;
+  readonly #compilers = new Map<number, SpecCompiler>();
   /** Cached by hash; never outdated. */
   readonly #blueprints = new Map<string, LoadedBlueprint>();
   #parsed: { readonly text: string; readonly spec: Spec } | undefined;
@@ -162,7 +152,7 @@ export class Manifests {
       byName.set(name, blueprint);
     }
     const known = this.#parsed?.text === record.spec ? this.#parsed.spec : undefined;
-    const spec = known ?? (await parseSpecAsync(record.spec, record.file));
+    const spec = known ?? internServices(await parseSpecAsync(record.spec, record.file));
     const { secrets = {} } = record;
     const content = withDecisions({ spec, blueprints: setOf(byName), secrets }, record);
     this.#contents.set(revision, content);
@@ -182,7 +172,6 @@ export class Manifests {
 
   /** Drops revisions from memory, except the `needed` ones and a few that were prepared or needed last. */
   evict(needed: ReadonlySet<number>): void {
-    this.#needed = needed.size;
     for (const revision of needed) this.#touch(revision);
     const spare = [...this.#contents.keys()].filter((revision) => !needed.has(revision));
     for (const revision of spare.slice(0, -spareRevisions)) this.forget(revision);
@@ -231,34 +220,19 @@ export class Manifests {
     byService: ServiceRevisions | undefined,
   ): CompiledManifest | ShoalError | undefined {
     if (byService === undefined) return this.at(node, revision);
-    return this.#mixes.mix((one) => this.at(node, one), revision, byService);
+    return mixManifests((one) => this.at(node, one), revision, byService);
   }
 
   #compiler(revision: number): SpecCompiler {
-    this.#uses += 1;
     const known = this.#compilers.get(revision);
-    if (known !== undefined) {
-      known.lastUse = this.#uses;
-      return known.compiler;
-    }
+    if (known !== undefined) return known;
     const content = this.#contents.get(revision);
     if (content === undefined) throw new ShoalError('internal', `Revision ${revision} was not prepared`);
     const compiler = new SpecCompiler(content, this.#clusterId, revision, this.#previews.get(content));
     this.#previews.delete(content);
     if (this.#committed?.record.number === revision) this.#committed = undefined;
-    this.#makeRoom();
-    this.#compilers.set(revision, { compiler, lastUse: this.#uses });
+    this.#compilers.set(revision, compiler);
     return compiler;
-  }
-
-  #makeRoom(): void {
-    const cached = [...this.#compilers].sort(([, a], [, b]) => a.lastUse - b.lastUse);
-    let bytes = cached.reduce((sum, [, { compiler }]) => sum + compiler.bytes, 0);
-    for (const [revision, { compiler }] of cached) {
-      if (bytes <= keptBytes && this.#compilers.size < keptRevisions + this.#needed) return;
-      this.#compilers.delete(revision);
-      bytes -= compiler.bytes;
-    }
   }
 
   /**
