@@ -13,7 +13,6 @@ import type { PackageFinding } from './requirements.js';
 import { checkRequirements } from './requirements.js';
 import type { StepDeps } from './step-context.js';
 import { stepContext } from './step-context.js';
-import { triggers } from './triggers.js';
 import type { ValidationCache } from './validation-cache.js';
 
 /** Checks all services of an attempt before any of them changes. Throws StepFailed. */
@@ -23,10 +22,9 @@ export async function admit(
   attempt: AttemptContext,
   preflight: (service: RenderedService) => Promise<void>,
 ): Promise<void> {
-  const { trigger, journal } = attempt;
-  const { isRelease } = triggers[trigger];
+  const { isRelease } = attempt.rules;
   // A resumed attempt has already passed some checks.
-  const isNew = isRelease && journal.begun().length === 0;
+  const isNew = isRelease && attempt.journal.begun().length === 0;
   if (isRelease) {
     const all = await claim(services, rendering, attempt);
     for (const service of services) await checkPorts(service, all, attempt);

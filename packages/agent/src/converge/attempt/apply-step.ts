@@ -8,7 +8,6 @@ import { keepEdits } from '../written/edits.js';
 import type { AttemptContext } from './attempt-context.js';
 import type { StepDeps } from './step-context.js';
 import { stepContext } from './step-context.js';
-import { triggers } from './triggers.js';
 import type { ValidationCache } from './validation-cache.js';
 
 /** Journals, applies and verifies a step that differs from the host. */
@@ -18,7 +17,7 @@ export async function changeHost(
   attempt: AttemptContext,
   validations: ValidationCache,
 ): Promise<void> {
-  const { trigger, journal, signals, progress, watcher, locks } = attempt;
+  const { rules, journal, signals, progress, watcher, locks } = attempt;
   const context = stepContext(service, step.id, attempt);
   const signal = canEndHalfway(step) ? AbortSignal.any([context.signal, signals.superseded]) : context.signal;
   const apply = async (): Promise<string> => {
@@ -26,7 +25,7 @@ export async function changeHost(
     if (step.type === 'service') watcher.changing(service.name);
     return applyStep(step, { ...context, signal, isJudged: validations.isFresh(service, step.id, journal) });
   };
-  const needsSlot = triggers[trigger].needsSlot === true && !attempt.drains.phases.isHeld(service.name);
+  const needsSlot = rules.needsSlot === true && !attempt.drains.phases.isHeld(service.name);
   const text = await locks.forStep(step.type, apply, { needsSlot, signals });
   await verify(step, service, attempt);
   progress.event(service.name, step.id, 'done', text);

@@ -18,11 +18,11 @@ import type { AttemptRendering } from './attempt-rendering.js';
 import type { Journal } from './journal.js';
 import type { ObservedChanges } from './observed-changes.js';
 import type { Scope } from './scope.js';
-import type { Trigger } from './triggers.js';
+import type { TriggerRules } from './triggers.js';
 
 /** What one attempt works with. Each function names the parts that it uses. */
 export interface AttemptContext {
-  readonly trigger: Trigger;
+  readonly rules: TriggerRules;
   /** What the attempt applies, and what it has done. */
   readonly journal: Journal;
   readonly scope: Scope;

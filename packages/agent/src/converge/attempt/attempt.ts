@@ -1,6 +1,5 @@
 import type { ServiceEvidence__Output } from '@shoal/common';
 import { networkMounts } from '../../host/network-mounts.js';
-import { throwIfStopped } from '../context/signals.js';
 import { usedPaths } from '../files/used-paths.js';
 import type { RenderedService } from '../model/rendered.js';
 import { isInForce } from '../model/state.js';
@@ -13,7 +12,7 @@ import { removeService } from './remove-service.js';
 import { reportFailure } from './report-failure.js';
 import { servicesToApply, servicesToRemove, stepsToApply } from './selection.js';
 import { ServiceChange } from './service-change.js';
-import { triggers } from './triggers.js';
+import { preparation } from './triggers.js';
 import { ValidationCache } from './validation-cache.js';
 
 /** How long a revision waits for the worker of a service that it doesn't change, in milliseconds. */
@@ -28,7 +27,7 @@ export async function runAttempt(
   all: Rendering,
   attempt: AttemptContext,
 ): Promise<ServiceEvidence__Output[]> {
-  const { journal, host, workers, watcher, scope } = attempt;
+  const { journal, host, workers, watcher, rendering, scope } = attempt;
   const before = host.state.current;
   const services = await withAnsweringMounts(
     servicesToApply(all.services, journal.begin, before).filter(({ name }) => scope.applies(name)),
@@ -40,30 +39,33 @@ export async function runAttempt(
   const validations = new ValidationCache(host.clock);
 
   await admit(services, all, attempt, (planned) => validate(planned, attempt, validations));
-  for (const { name } of removed) if (!hasWorker(name, attempt)) await workers.reserve(name);
   for (const service of services.filter(({ name }) => removed.some((old) => old.name === name))) {
-    await new ServiceChange(service, { ...attempt, trigger: 'preparation' }, validations).run();
-    await noteOldAnswers(service, attempt);
+    await withWorker(service.name, Number.POSITIVE_INFINITY, attempt, async () => {
+      await new ServiceChange(service, { ...attempt, rules: preparation }, validations).run();
+      await noteOldAnswers(service, attempt);
+      return true;
+    });
   }
   for (const old of removed) {
     const isReplaced = all.services.some(({ name }) => name === old.name);
-    await removeService(old, attempt, isReplaced);
+    await withWorker(old.name, Number.POSITIVE_INFINITY, attempt, async () => {
+      await removeService(old, attempt, isReplaced);
+      return true;
+    });
   }
   const evidence: ServiceEvidence__Output[] = [];
   for (const planned of services) {
     const { name } = planned;
-    const isBorrowed = !hasWorker(name, attempt);
-    if (isBorrowed && !(await borrow(name, attempt))) continue;
-    const followsRestart = isInForce(planned, before) && evidence.some(({ restarted }) => restarted);
-    const seen = await new ServiceChange(planned, attempt, validations, followsRestart).run();
-    const service = attempt.rendering.latest(planned);
-    if (seen) evidence.push(seen);
-    if (isBorrowed && !seen && isInForce(service, host.state.current)) workers.release(name);
-    else if (planned !== services.at(-1)) {
-      workers.unlock(name, 'new');
-      // A later service may need this one, through a load balancer on this node.
-      watcher.introduce(serviceInForce(service));
-    }
+    await withWorker(name, busyMs, attempt, async () => {
+      const followsRestart = isInForce(planned, before) && evidence.some(({ restarted }) => restarted);
+      const seen = await new ServiceChange(planned, attempt, validations, followsRestart).run();
+      if (seen) evidence.push(seen);
+      return seen !== undefined || !isInForce(rendering.latest(planned), host.state.current);
+    });
+    if (planned === services.at(-1) || !hasWorker(name, attempt)) continue;
+    // A later service may need this one, through a load balancer on this node.
+    const service = serviceInForce(rendering.latest(planned));
+    await workers.withFiles([name], 'serve', async () => watcher.introduce(service));
   }
   return evidence;
 }
@@ -76,8 +78,8 @@ async function withAnsweringMounts(
   services: readonly RenderedService[],
   attempt: AttemptContext,
 ): Promise<RenderedService[]> {
-  const { trigger, scope } = attempt;
-  const isUrgent = scope.isRollback || trigger === 'stop' || triggers[trigger].isUpdate;
+  const { rules, scope } = attempt;
+  const isUrgent = scope.isRollback || rules.isUrgent;
   const usable: RenderedService[] = [];
   for (const service of services) {
     const isOwn = hasWorker(service.name, attempt);
@@ -95,35 +97,35 @@ function hasWorker(service: string, { journal, workers }: AttemptContext): boole
   return journal.begin.service === service || workers.has(service);
 }
 
-/** A revision also checks the services that it doesn't change, but leaves out those in a long change of their own. */
-async function borrow(service: string, { host, workers, signals, scope }: AttemptContext): Promise<boolean> {
-  if (!scope.applies(service)) return false;
-  if (await workers.reserve(service, AbortSignal.abort())) return true;
-  const timeout = new AbortController();
-  void host.clock.sleep(busyMs, AbortSignal.any([timeout.signal, signals.wakes])).then(() => timeout.abort());
-  const isReserved = await workers.reserve(service, timeout.signal);
-  timeout.abort();
-  throwIfStopped(signals);
-  if (scope.applies(service)) return isReserved;
-  await workers.lock(service);
-  workers.release(service);
-  return false;
+/**
+ * A revision also checks the services that it doesn't change, but leaves out one whose own change takes more than
+ * `waitMs`. `work` resolves with whether it has changed the service.
+ */
+async function withWorker(
+  service: string,
+  waitMs: number,
+  attempt: AttemptContext,
+  work: () => Promise<boolean>,
+): Promise<void> {
+  const { workers, signals, scope } = attempt;
+  if (hasWorker(service, attempt)) await work();
+  // A later offer can take the service away, also during the wait.
+  else if (scope.applies(service))
+    await workers.borrow(service, { waitMs, signals }, async () => scope.applies(service) && work());
 }
 
-async function validate(
+function validate(
   planned: RenderedService,
   attempt: AttemptContext,
   validations: ValidationCache,
 ): Promise<void> {
-  const { journal, workers, rendering, scope } = attempt;
+  const { journal, workers, rendering } = attempt;
   const { name } = planned;
-  const isBorrowed = !hasWorker(name, attempt);
-  if (isBorrowed && !(scope.applies(name) && (await workers.reserve(name, AbortSignal.abort())))) return;
-  await workers.whileLocked(name, async () => {
-    const service = journal.hasBegun(name) ? planned : await rendering.refresh(planned);
-    await runPreflight(stepsToApply(service, attempt), attempt, validations);
-  });
-  if (!isBorrowed) return;
-  await workers.lock(name);
-  workers.release(name);
+  return withWorker(name, 0, attempt, () =>
+    workers.withFiles([name], 'inspect', async () => {
+      const service = journal.hasBegun(name) ? planned : await rendering.refresh(planned);
+      await runPreflight(stepsToApply(service, attempt), attempt, validations);
+      return false;
+    }),
+  );
 }

@@ -20,7 +20,7 @@ import type { ConcludeDeps } from './conclude.js';
 import { conclude, concludeLeft, endFailed, unexpectedFailure } from './conclude.js';
 import { joinUpdate } from './join-update.js';
 import type { AttemptBegin } from './journal.js';
-import { confidentialServices, Journal, triggerOf } from './journal.js';
+import { confidentialServices, Journal, rulesOf } from './journal.js';
 import { limitRollback } from './kept-version.js';
 import { journalDirectory, markChanging } from './left-journals.js';
 import { Scope, type ScopeDeps } from './scope.js';
@@ -106,12 +106,12 @@ export class Attempts {
   }
 
   /** Updates a service as part of the attempt that has its files. Undefined if none has. */
-  join({ name, isLocked }: ServiceWorker, superseded: AbortSignal): Promise<void> | undefined {
+  join({ name, mode }: ServiceWorker, superseded: AbortSignal): Promise<void> | undefined {
     const owner = [...this.#running].find(({ workers }) => workers.has(name));
-    if (owner === undefined || !(isLocked || owner.workers.isJoined(name))) return undefined;
+    if (owner === undefined || mode === 'separate') return undefined;
     const { journal, rendering } = owner;
     const parts = this.#partsOf({ ...journal.begin, trigger: 'in-place' }, superseded);
-    return joinUpdate(name, isLocked, owner, { ...parts, journal, rendering });
+    return joinUpdate(name, mode, owner, { ...parts, journal, rendering });
   }
 
   #run(attempt: AttemptContext, run: (attempt: AttemptContext) => Promise<Outcome>): Promise<Outcome> {
@@ -125,53 +125,50 @@ export class Attempts {
     parts: Parts,
     run: (parts: Parts) => Promise<Outcome>,
   ): Promise<Outcome> {
-    const { host, progress, logger } = this.#options;
-    const isRevision = begin.service === undefined;
-    progress.begin(
-      parts.progress,
-      left?.failure() ? 'undoing' : 'converging',
-      begin.hash,
-      isRevision ? parts.scope.changes : undefined,
-    );
-    const supersede = (): void => this.#supersede(union(parts.scope.changes, parts.workers.names));
-    if (isRevision) {
-      this.#revisions.add(parts);
-      parts.signals.superseded.addEventListener('abort', supersede);
-    }
-    try {
-      if (isRevision && !(await this.#reserve(begin, left, parts))) return { kind: 'interrupted' };
-      // Even after an unexpected error, drained services must be released.
-      const outcome = await run(parts).catch((thrown: unknown) => unexpectedFailure(thrown, logger));
-      await parts.workers.lockAll();
-      if (outcome.kind !== 'interrupted') await markChanging(begin, host.paths, false).catch(() => {});
-      await settle(begin, outcome, parts, this.#options);
-      return outcome;
-    } finally {
-      if (isRevision) {
-        this.#revisions.delete(parts);
-        parts.signals.superseded.removeEventListener('abort', supersede);
-        for (const name of parts.workers.names) parts.workers.release(name);
-      } else progress.end(parts.progress);
-    }
-  }
-
-  /** A revision replaces the running changes of its services. False: one of them is left to the next agent. */
-  async #reserve(begin: AttemptBegin, left: Journal | undefined, parts: Parts): Promise<boolean> {
+    const { progress } = this.#options;
     const { workers, signals, scope } = parts;
-    const state = this.#options.host.state.current;
-    const begun = [...state.services, ...begin.manifest.services]
+    const phase = left?.failure() ? 'undoing' : 'converging';
+    if (begin.service !== undefined) {
+      progress.begin(parts.progress, phase, begin.hash, undefined);
+      return this.#runAndSettle(begin, parts, run).finally(() => progress.end(parts.progress));
+    }
+    progress.begin(parts.progress, phase, begin.hash, scope.changes);
+    const isTouched = (name: string): boolean => left?.hasTouched(name) === true;
+    const begun = [...this.#options.host.state.current.services, ...begin.manifest.services]
       .map(({ name }) => name)
-      .filter((name) => left?.hasTouched(name) || left?.draining().includes(name));
+      .filter((name) => isTouched(name) || left?.draining().includes(name));
     const names = union(scope.changes, begun, Object.keys(begin.drifted ?? {}));
     const isFree = names.every((name) => !this.#options.workers.of(name).isReserved);
+    const supersede = (): void => this.#supersede(union(scope.changes, workers.names));
+    this.#revisions.add(parts);
+    signals.superseded.addEventListener('abort', supersede);
+    // A revision replaces the running changes of its services.
     this.#supersede(names);
-    await Promise.all(
-      names.map(async (name) => {
-        await workers.reserve(name);
-        if (left?.hasTouched(name)) await workers.lock(name);
-      }),
-    );
-    return isFree || left !== undefined || !signals.stopping.aborted;
+    return workers.hold(names, isTouched, async () => {
+      try {
+        // The agent's stop may have left one of those changes to the next agent, which must finish it first.
+        if (!isFree && left === undefined && signals.stopping.aborted) return { kind: 'interrupted' };
+        return await this.#runAndSettle(begin, parts, run);
+      } finally {
+        this.#revisions.delete(parts);
+        signals.superseded.removeEventListener('abort', supersede);
+      }
+    });
+  }
+
+  async #runAndSettle(
+    begin: AttemptBegin,
+    parts: Parts,
+    run: (parts: Parts) => Promise<Outcome>,
+  ): Promise<Outcome> {
+    const { host, logger } = this.#options;
+    // Even after an unexpected error, drained services must be released.
+    const outcome = await run(parts).catch((thrown: unknown) => unexpectedFailure(thrown, logger));
+    await parts.workers.withFiles(parts.workers.names, 'change', async () => {
+      if (outcome.kind !== 'interrupted') await markChanging(begin, host.paths, false).catch(() => {});
+      await settle(begin, outcome, parts, this.#options);
+    });
+    return outcome;
   }
 
   #supersede(services: readonly string[]): void {
@@ -189,17 +186,17 @@ export class Attempts {
 
   #partsOf(begin: AttemptBegin, superseded: AbortSignal, changes = begin.changes ?? []): Parts {
     const { host, offered, workers, progress, stop, supply, secrets } = this.#options;
-    const trigger = triggerOf(begin);
+    const rules = rulesOf(begin);
     const revisions = (): Parts[] => [...this.#revisions];
     const isChanging = (name: string): boolean =>
       revisions().some(({ scope }) => scope.changes.includes(name));
     return {
       ...this.#options,
       scope: new Scope(begin, changes, { state: host.state, offered, isChanging }),
-      trigger,
+      rules,
       signals: attemptSignals(stop, superseded),
       progress: new AttemptProgress(progress, begin),
-      workers: new Reservations(workers, trigger === 'in-place' ? undefined : begin.service),
+      workers: new Reservations(workers, rules.isInPlace ? undefined : begin.service),
       locks: this.locks,
       rendering: new AttemptRendering(this.#options),
       revisions,

@@ -16,7 +16,6 @@ import { observe, refuseWorse, trafficBefore } from './observe.js';
 import { observeCommand } from './observe-command.js';
 import { noteOldAnswers, rehearsalOf, rehearse } from './rehearse.js';
 import { TrafficEvidence } from './traffic-evidence.js';
-import { hasPhase, triggers } from './triggers.js';
 
 /** After a reload, old workers may accept connections for this long, milliseconds. */
 const oldWorkersMs = 200;
@@ -26,7 +25,7 @@ export class ChangeGate implements BetweenChecks {
   readonly #latest: () => RenderedService;
   readonly #attempt: AttemptContext;
   /** For changed members and repairs there is nothing to compare: the configuration is the same. */
-  readonly #compares: boolean;
+  #compares = false;
   readonly #evidence: TrafficEvidence;
   /** What was known when the service passed its health check. */
   #healthy: (Omit<HealthyChange, 'evidence'> & { readonly wasDrained: boolean }) | undefined;
@@ -45,7 +44,6 @@ export class ChangeGate implements BetweenChecks {
     this.#latest = latest;
     this.#attempt = attempt;
     this.#begunAt = attempt.host.clock.elapsed();
-    this.#compares = hasPhase(attempt.trigger, 'observe');
     this.#evidence = new TrafficEvidence(latest(), attempt);
   }
 
@@ -59,10 +57,11 @@ export class ChangeGate implements BetweenChecks {
     return this.#compares && kept?.refused.includes(this.#service.name) === true;
   }
 
-  /** If that version stays, it is compared with the one before it, not with itself. */
-  async recallRefusal(): Promise<void> {
+  /** Has the change compared with the old version. A refused one that stays is compared with the one before it. */
+  async compare(): Promise<void> {
     const { journal, host } = this.#attempt;
     const service = this.#service.name;
+    this.#compares = true;
     if (!this.wasRefused || !isInForce(this.#service, host.state.current)) return;
     const answers = host.state.current.kept?.answers?.[service] as OldAnswers | undefined;
     if (answers && rehearsalOf(this.#service, this.#attempt))
@@ -165,12 +164,12 @@ export class ChangeGate implements BetweenChecks {
 
   /** A load balancer that took new members without a reload needs only one good check. Other nodes' drains wait for it. */
   #gated(): RenderedService {
-    const { trigger, journal } = this.#attempt;
+    const { rules, journal } = this.#attempt;
     const { name, health } = this.#service;
     const isBalancer = journal.begin.manifest.services.some(
       (one) => one.name === name && kindOfService(one) === 'load-balancer',
     );
-    const isBrief = triggers[trigger].isUpdate && isBalancer && !journal.hasBegunProcess(name);
+    const isBrief = rules.isUpdate && isBalancer && !journal.hasBegunProcess(name);
     return isBrief && health ? { ...this.#service, health: { ...health, healthyForMs: 0 } } : this.#service;
   }
 

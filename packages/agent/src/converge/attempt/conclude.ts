@@ -1,4 +1,4 @@
-import type { Logger } from '@shoal/common';
+import type { Logger, ServiceEvidence__Output } from '@shoal/common';
 import { coded, redactTexts } from '@shoal/common';
 import type { HostAccess } from '../context/host-access.js';
 import {
@@ -27,17 +27,15 @@ import type { AttemptContext } from './attempt-context.js';
 import { cleanUpAfter } from './clean-up.js';
 import { forgetIfReloaded } from './forget-if-drifted.js';
 import type { AttemptBegin, Journal } from './journal.js';
-import { triggerOf } from './journal.js';
+import { rulesOf } from './journal.js';
 import { keepMigrated } from './keep-migrated.js';
 import { keepOutAgain, releaseKeptOut } from './kept-out.js';
 import { limitRollback, withKept } from './kept-version.js';
-import { markEnded, newState } from './new-state.js';
+import { markEnded, newState, unstartedAfter } from './new-state.js';
 import { waitForOrphan } from './orphan.js';
 import { rediscoverServices } from './rediscover.js';
+import { Rollback } from './rollback.js';
 import type { Scope } from './scope.js';
-import { triggers } from './triggers.js';
-import { undoAttempt } from './undo.js';
-import { unstartedAfter } from './unstarted.js';
 
 /** What commits or rolls back an attempt. */
 export interface ConcludeDeps {
@@ -87,13 +85,12 @@ async function apply(
   deps: ConcludeDeps,
   rendered: Rendering | undefined,
 ): Promise<void> {
-  const { trigger, journal, host, workers, rendering, scope, tried, redactor } = attempt;
+  const { rules, journal, host, workers, rendering, scope, redactor } = attempt;
   const { begin } = journal;
   await recallWritten(attempt, deps.rendering);
   await releaseKeptOut(attempt);
-  if (trigger === 'start' || trigger === 'stop') await markStopped(trigger === 'stop', attempt);
+  if (rules.marks) await markStopped(rules.marks === 'stopped', attempt);
   const { manifest: present } = host.state.current;
-  const { isRollback } = scope;
   // Other services, and their secrets, may have changed since the attempt began.
   const manifest =
     begin.service === undefined
@@ -102,9 +99,22 @@ async function apply(
   const first = await rendering.load(manifest, rendered);
   await rediscoverServices(first.services, attempt);
   const evidence = redactTexts(await runAttempt(first, attempt), redactor());
-  await workers.lockAll();
+  await workers.withFiles(workers.names, 'change', () =>
+    commit(rendering.current ?? first, evidence, attempt, deps),
+  );
+}
+
+/** Puts in force what the attempt has applied, with the updates that have joined it. */
+async function commit(
+  all: Rendering,
+  evidence: readonly ServiceEvidence__Output[],
+  attempt: AttemptContext,
+  deps: ConcludeDeps,
+): Promise<void> {
+  const { rules, journal, host, workers, rendering, scope, tried, redactor } = attempt;
+  const { begin } = journal;
   if (workers.error !== undefined) throw workers.error;
-  const all = rendering.current ?? first;
+  const { isRollback } = scope;
   const appliedIn = (state: ConvergeState): RenderedService[] =>
     all.services.filter((one) =>
       workers.has(one.name)
@@ -113,7 +123,7 @@ async function apply(
     );
   const staysValid = ({ service }: { service: string }): boolean =>
     !workers.has(service) && !(isWhole(begin) && scope.has(service));
-  const released = triggers[trigger].isRelease ? evidence.map(({ service }) => service) : [];
+  const released = rules.isRelease ? evidence.map(({ service }) => service) : [];
   await host.state.update((state) => {
     const limited = begin.later && limitRollback(begin, state);
     return {
@@ -123,7 +133,7 @@ async function apply(
         kept: limited.kept,
         failed: failedAfter(state, (name) => scope.has(name), limited.failed),
       }),
-      ...(triggers[trigger].isRelease && {
+      ...(rules.isRelease && {
         evidence: [...(state.evidence ?? []).filter(staysValid), ...evidence],
       }),
       unstarted: unstartedAfter(attempt, released, state),
@@ -162,35 +172,30 @@ async function recallWritten({ host, redactor }: AttemptContext, rendering: Host
 
 async function rollBack(failure: Failure, failed: AttemptContext, deps: ConcludeDeps): Promise<Outcome> {
   const attempt = { ...failed, signals: attemptSignals(failed.signals, neverSuperseded) };
-  const { trigger, journal, host, signals, progress, workers, tried } = attempt;
-  const { isRelease, isUpdate } = triggers[trigger];
+  const { rules, journal, host, signals, progress, workers, tried } = attempt;
   if (failure.superseded === true) progress.event('', supersededStep, 'output', failure.message);
-  if (isRelease) await keepMigrated(failure, attempt, deps.rendering);
+  if (rules.isRelease) await keepMigrated(failure, attempt, deps.rendering);
   await keepOutAgain(attempt);
   const { service = '', wasStopped = false } = journal.begin;
-  if (trigger === 'stop' || (wasStopped && !journal.hasBegun(service))) {
+  if (rules.marks === 'stopped' || (wasStopped && !journal.hasBegun(service))) {
     await host.state.remember(setStopped(service, wasStopped));
     await syncStartAtBoot(service, host).catch((err: unknown) =>
       deps.logger.warn({ err, service }, 'its start at boot could not be restored'),
     );
   }
-  const replaced = isUpdate ? undefined : unlessReturning(failed.signals.superseded);
-  const rolledBack = await undoAttempt(failure, attempt, replaced).catch((thrown: unknown) =>
-    thrown instanceof Interrupted ? undefined : Promise.reject(thrown),
-  );
-  await workers.lockAll();
-  if (rolledBack === undefined || signals.ending.aborted) return interrupted(attempt);
-  const untouched = rolledBack.undone && journal.begun().length === 0 && journal.removing().length === 0;
-  tried.failed(workers.names, host.clock.now());
-  await forgetMissingClaims(host, false, workers.names);
-  const outcome = await endFailed(
-    journal.begin,
-    attempt.scope,
-    untouched ? { ...rolledBack, untouched } : rolledBack,
-    deps,
-  );
-  await journal.end(rolledBack.undone ? undefined : host.paths.unfinished);
-  return outcome;
+  const rolledBack = await new Rollback(attempt, unlessReturning(failed.signals.superseded))
+    .run(failure)
+    .catch((thrown: unknown) => (thrown instanceof Interrupted ? undefined : Promise.reject(thrown)));
+  return workers.withFiles(workers.names, 'change', async () => {
+    if (rolledBack === undefined || signals.ending.aborted) return interrupted(attempt);
+    const untouched = rolledBack.undone && journal.begun().length === 0 && journal.removing().length === 0;
+    tried.failed(workers.names, host.clock.now());
+    await forgetMissingClaims(host, false, workers.names);
+    const cause = untouched ? { ...rolledBack, untouched } : rolledBack;
+    const outcome = await endFailed(journal.begin, attempt.scope, cause, deps);
+    await journal.end(rolledBack.undone ? undefined : host.paths.unfinished);
+    return outcome;
+  });
 }
 
 /** Records an attempt's failure. Only that of a revision is reported to the controller, or retried if it is temporary. */
@@ -200,7 +205,7 @@ export async function endFailed(
   cause: Failure,
   { host, logger }: ConcludeDeps,
 ): Promise<Outcome> {
-  const { isRelease } = triggers[triggerOf(begin)];
+  const { isRelease } = rulesOf(begin);
   const isOwn = (name: string): boolean => scope.has(name);
   const kept = keptOf(host.state.current, isOwn);
   const isPostponed = isRelease && cause.passing === true && cause.undone;
@@ -236,8 +241,7 @@ const abandoned: Failure = {
 };
 
 async function interrupted({ journal, workers }: AttemptContext): Promise<Outcome> {
-  await workers.lockAll();
-  await journal.close();
+  await workers.withFiles(workers.names, 'change', () => journal.close());
   return { kind: 'interrupted' };
 }
 

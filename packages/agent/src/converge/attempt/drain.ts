@@ -13,7 +13,6 @@ import { allowsDowntime } from './await-disruption.js';
 import { finishRequests } from './finish-requests.js';
 import { healthOf } from './gate.js';
 import { announceChange, releaseRequests } from './hold.js';
-import { triggers } from './triggers.js';
 
 /** Name of the drain step in events. */
 const step = 'drain';
@@ -27,7 +26,7 @@ const longestWaitMs = 60_000;
 
 type Draining = Pick<
   AttemptContext,
-  | 'trigger'
+  | 'rules'
   | 'journal'
   | 'host'
   | 'signals'
@@ -71,8 +70,8 @@ export async function drainService(
 
 /** What follows the cluster, such as a new certificate, can't wait. A stop, and the repair of an unhealthy instance, must not. */
 async function isRefusable(service: string, attempt: Draining): Promise<boolean> {
-  const { trigger, host } = attempt;
-  if (triggers[trigger].isUpdate || trigger === 'stop' || allowsDowntime(service, attempt)) return false;
+  const { rules, host } = attempt;
+  if (rules.isUrgent || allowsDowntime(service, attempt)) return false;
   const running = host.state.current.services.find(({ name }) => name === service);
   if (running === undefined || isStopped(service, host.state.current)) return false;
   return (await healthOf(running, host)).healthy;

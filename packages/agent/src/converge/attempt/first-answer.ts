@@ -15,7 +15,7 @@ const againMs = 1000;
 /** A service that used up its time before it listened still gets this long, milliseconds. */
 const leastMs = 5000;
 
-type Deps = Pick<AttemptContext, 'trigger' | 'journal' | 'host' | 'signals' | 'progress' | 'facts'>;
+type Deps = Pick<AttemptContext, 'rules' | 'journal' | 'host' | 'signals' | 'progress' | 'facts'>;
 
 /**
  * A service that is new on this node, or got its release while it was stopped, has no old version to compare with. An
@@ -57,9 +57,9 @@ export async function awaitFirstAnswer(service: RenderedService, attempt: Deps):
 }
 
 /** Undefined if an old version has run, or the controller wants nothing rehearsed. */
-function firstRehearsal(name: string, { trigger, journal, host }: Deps): Rehearsal | undefined {
+function firstRehearsal(name: string, { rules, journal, host }: Deps): Rehearsal | undefined {
   const { services, unstarted = [] } = host.state.current;
-  if (trigger === 'start') return unstarted.find(({ service }) => service === name)?.rehearsal;
+  if (rules.marks === 'started') return unstarted.find(({ service }) => service === name)?.rehearsal;
   if (services.some((one) => one.name === name)) return undefined;
   return journal.begin.gate?.rehearsals?.find(({ service }) => service === name);
 }

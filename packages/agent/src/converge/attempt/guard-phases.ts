@@ -4,10 +4,10 @@ import type { AttemptContext } from './attempt-context.js';
 import { awaitDisruption } from './await-disruption.js';
 import { type FutureService, predict } from './disruptive-steps.js';
 import { drainService } from './drain.js';
-import type { RunPhase } from './execute.js';
 import type { GatedService } from './gate.js';
 import { handOver, handOverGuards } from './hand-over.js';
 import { holdRequests } from './hold.js';
+import type { RunPhase } from './plan.js';
 
 /** What a change, a rollback or a removal leads to. */
 export interface Target extends FutureService {

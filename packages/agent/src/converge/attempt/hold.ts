@@ -9,7 +9,6 @@ import { askLevels } from '../model/release-routing.js';
 import { isStopped } from '../model/state.js';
 import type { AttemptContext } from './attempt-context.js';
 import { finishRequests } from './finish-requests.js';
-import { hasPhase } from './triggers.js';
 
 /** Name of the step in events. */
 const step = 'hold';
@@ -29,9 +28,9 @@ type Holding = Pick<
 export function announceChange(
   service: string,
   phase: 'draining' | 'changing',
-  { trigger, drains, facts }: Pick<AttemptContext, 'trigger' | 'drains' | 'facts'>,
+  { rules, drains, facts }: Pick<AttemptContext, 'rules' | 'drains' | 'facts'>,
 ): void {
-  if (!hasPhase(trigger, 'announce') || drains.phases.isHeld(service)) return;
+  if (!rules.isRelease || drains.phases.isHeld(service)) return;
   if (facts().members.some(followsPhases)) drains.phases.enter(service, phase);
 }
 

@@ -1,5 +1,6 @@
 import { withoutSupplied } from '../certificates/supplied.js';
 import { StepFailed } from '../model/step-failed.js';
+import type { UpdateMode } from '../workers/service-worker.js';
 import { runPreflight } from './admit.js';
 import { followSteps } from './apply-step.js';
 import type { AttemptContext } from './attempt-context.js';
@@ -13,11 +14,12 @@ import { ValidationCache } from './validation-cache.js';
  */
 export async function joinUpdate(
   name: string,
-  isLocked: boolean,
+  mode: UpdateMode,
   { workers }: AttemptContext,
   update: AttemptContext,
 ): Promise<void> {
   const { journal, rendering, host } = update;
+  const isLocked = mode === 'locked';
   const lists = journal.hasBegun(name) ? workers.proxyLists(name) : [];
   if (workers.error !== undefined || (isLocked && lists.length === 0)) return;
   const newer = await rendering.newer(name);
@@ -29,10 +31,7 @@ export async function joinUpdate(
       await followSteps(steps, service, update);
       return rendering.followSteps(service, steps);
     }
-    if (
-      workers.rejected.has(service.digest) ||
-      !(await fitsInPlace(service, host, workers.observed === name))
-    )
+    if (workers.rejected.has(service.digest) || !(await fitsInPlace(service, host, mode === 'observed')))
       return;
     const validations = new ValidationCache(host.clock);
     const isValid = await runPreflight(withoutSupplied(service), update, validations).then(

@@ -22,7 +22,7 @@ import type { Backends } from '../rehearsal/backends.js';
 import type { Rehearsed } from '../rehearsal/compare.js';
 import type { ExecUndo } from '../steps/exec.js';
 import type { UndoRecord } from '../steps/index.js';
-import type { Trigger } from './triggers.js';
+import { type Trigger, type TriggerRules, triggers } from './triggers.js';
 
 /** Why and with what an attempt was started. */
 export interface AttemptBegin extends Part {
@@ -62,9 +62,9 @@ export function journalName({ service, only, changes = [] }: AttemptBegin): stri
 
 export const partSuffix = '.part';
 
-/** Why an attempt runs. */
-export function triggerOf({ trigger, purpose, asked }: Omit<AttemptBegin, 'id'>): Trigger {
-  return trigger ?? (asked ? 'restart' : triggerOfPurpose[purpose]);
+/** The rules of an attempt's trigger. */
+export function rulesOf({ trigger, purpose, asked }: AttemptBegin): TriggerRules {
+  return triggers[trigger ?? (asked ? 'restart' : triggerOfPurpose[purpose])];
 }
 
 const triggerOfPurpose = { manifest: 'revision', facts: 'members', repair: 'repair' } as const;
@@ -239,9 +239,13 @@ export class Journal {
     return this.hasBegun(service) || this.removing().some(({ name }) => name === service);
   }
 
-  /** Whether the service's process may have been started, reloaded or stopped. */
+  /** The steps that may have started, reloaded or stopped a service's process. */
+  processSteps(): readonly BegunStep[] {
+    return this.begun().filter(({ type }) => type === 'service');
+  }
+
   hasBegunProcess(service: string): boolean {
-    return this.begun().some((entry) => entry.service === service && entry.type === 'service');
+    return this.processSteps().some((entry) => entry.service === service);
   }
 
   /** Forgets the changes of these services, in memory only, so that they aren't undone. Returns their steps. */

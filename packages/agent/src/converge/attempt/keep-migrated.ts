@@ -19,36 +19,37 @@ export async function keepMigrated(
   rendering: HostRendering,
 ): Promise<void> {
   const { journal, host, drains, watcher, workers } = attempt;
-  const saved = () => {
-    const { by, byParts = [] } = host.state.current.kept ?? {};
-    return [by, ...byParts].find((one) => one?.attempt === journal.begin.id)?.services;
-  };
-  if (saved() === undefined) await putInForce(failure, attempt, rendering);
-  const names = saved() ?? [];
-  await forgetSteps(journal.release(names)).catch(() => {});
-  drains.distrust(workers.names);
-  await watcher.watch(host.state.current.services, (name) => names.includes(name));
-  for (const name of names) workers.unlock(name, 'old');
+  const { by, byParts = [] } = host.state.current.kept ?? {};
+  // An earlier agent may have put them in force already.
+  const saved = [by, ...byParts].find((one) => one?.attempt === journal.begin.id)?.services;
+  const migrated: string[] = [];
+  for (const { service } of saved ? [] : journal.migrated())
+    if (await isSwitched(service, attempt)) migrated.push(service);
+  const order = journal.begin.manifest.services.map(({ name }) => name);
+  const last = failure.service || (order.findLast((name) => journal.hasBegun(name)) ?? '');
+  const passed = order.slice(0, Math.max(0, order.indexOf(last))).filter((name) => journal.hasBegun(name));
+  const names = migrated.length > 0 ? union(passed, migrated) : (saved ?? []);
+  // The next agent must continue the rollback, not the change.
+  if (migrated.length > 0 && journal.failure() === undefined)
+    await journal.append({ kind: 'undoing', failure }).catch(() => {});
+  // What is kept is their old version from now on.
+  await workers.withFiles(names, 'restore', async () => {
+    if (migrated.length > 0) await putInForce({ names, migrated, last }, failure, attempt, rendering);
+    await forgetSteps(journal.release(names)).catch(() => {});
+    drains.distrust(workers.names);
+    await watcher.watch(host.state.current.services, (name) => names.includes(name));
+  });
 }
 
+/** `last`: the service at which the attempt has ended. */
 async function putInForce(
+  { names, migrated, last }: { names: readonly string[]; migrated: readonly string[]; last: string },
   failure: Failure,
   attempt: AttemptContext,
   rendering: HostRendering,
 ): Promise<void> {
-  const { journal, host, workers, scope } = attempt;
+  const { journal, host, scope } = attempt;
   const { id, manifest, only } = journal.begin;
-  const migrated: string[] = [];
-  for (const { service } of journal.migrated())
-    if (await isSwitched(service, attempt)) migrated.push(service);
-  if (migrated.length === 0) return;
-  // The next agent must continue the rollback, not the change.
-  if (journal.failure() === undefined) await journal.append({ kind: 'undoing', failure }).catch(() => {});
-  const order = manifest.services.map(({ name }) => name);
-  const last = failure.service || (order.findLast((name) => journal.hasBegun(name)) ?? '');
-  const passed = order.slice(0, Math.max(0, order.indexOf(last))).filter((name) => journal.hasBegun(name));
-  const names = union(passed, migrated);
-  for (const name of names) await workers.lock(name);
   const all =
     attempt.rendering.current ??
     (await rendering.render(mixManifests(manifest, host.state.current.manifest, scope.changes)));

@@ -7,7 +7,7 @@ import type { ConvergePaths } from '../context/paths.js';
 import type { Encryption } from '../model/encryption.js';
 import { cleanUpAfter } from './clean-up.js';
 import type { AttemptBegin } from './journal.js';
-import { confidentialServices, Journal, journalName, partSuffix } from './journal.js';
+import { confidentialServices, Journal, journalName, partSuffix, rulesOf } from './journal.js';
 import { hasEnded } from './new-state.js';
 
 interface Deps {
@@ -20,7 +20,7 @@ interface Deps {
 export function journalDirectory(begin: AttemptBegin, paths: ConvergePaths): string {
   const name = journalName(begin);
   if (name === undefined) return paths.attempt;
-  return join(paths.workers, begin.trigger === 'in-place' ? `${name}.in-place` : name);
+  return join(paths.workers, rulesOf(begin).isInPlace ? `${name}.in-place` : name);
 }
 
 /**

@@ -3,8 +3,8 @@ import { failedAfter, keptOf } from '../model/failures.js';
 import { withoutPorts } from '../model/listening-ports.js';
 import { namesIn } from '../model/part.js';
 import type { RenderedService } from '../model/rendered.js';
-import type { ConvergeState, ServiceInForce } from '../model/state.js';
-import { isInForce } from '../model/state.js';
+import type { ConvergeState, ServiceInForce, UnstartedRelease } from '../model/state.js';
+import { isInForce, isStopped } from '../model/state.js';
 import { originsOf } from '../rehearsal/origins.js';
 import type { Rendering } from '../render/host-rendering.js';
 import { hostsLinesOf } from '../steps/hosts-lines.js';
@@ -82,6 +82,26 @@ function afterChange(
 ): Fields {
   if (hash !== state.running?.hash) return {};
   return { ports, sizes, proxies, ...(services.every((one) => isInForce(one, state)) && { pools }) };
+}
+
+/** The releases that have never run, after an attempt has succeeded. `released`: the services that its revision changed. */
+export function unstartedAfter(
+  { rules, journal: { begin } }: Pick<AttemptContext, 'rules' | 'journal'>,
+  released: readonly string[],
+  state: ConvergeState,
+): UnstartedRelease[] {
+  const isSettled = (name: string): boolean =>
+    released.includes(name) || (name === begin.service && rules.provesRelease === true);
+  const added = released
+    .filter((service) => isStopped(service, state))
+    .map((service) => {
+      const rehearsal = begin.gate?.rehearsals?.find((one) => one.service === service);
+      return { service, revision: begin.revision, ...(rehearsal && { rehearsal }) };
+    });
+  const kept = (state.unstarted ?? []).filter(
+    ({ service }) => !isSettled(service) && state.services.some(({ name }) => name === service),
+  );
+  return [...kept, ...added];
 }
 
 /** Records that the attempt's outcome is in the state, so that the next agent doesn't resume it. */

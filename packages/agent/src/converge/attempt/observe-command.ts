@@ -29,7 +29,7 @@ export async function observeCommand(
   for (let misses = 0; misses > 0 || clock.elapsed() < end; ) {
     await clock.sleep(lookMs, signals.wakes);
     throwIfStopped(signals);
-    const health = await workers.whileLocked(name, async () => {
+    const health = await workers.withFiles([name], 'inspect', async () => {
       await requireSameProcess(service, host, first);
       return healthOf(service, host);
     });

@@ -164,7 +164,7 @@ export async function observe(
   };
   for (;;) {
     throwIfStopped(signals);
-    const health = await workers.whileLocked(name, check);
+    const health = await workers.withFiles([name], 'inspect', check);
     unhealthyChecks = health.healthy ? 0 : unhealthyChecks + 1;
     if (unhealthyChecks > 1) throw new StepError(coded('no-longer-healthy', { detail: health.detail }));
     const judgment = judgeSince(since, name, before, attempt, rules);

@@ -1,7 +1,7 @@
 import type { RenderedStep } from '../model/rendered.js';
-import { hasPhase, type Phase, type Trigger } from './triggers.js';
+import type { Phase, TriggerRules } from './triggers.js';
 
-/** What the phases of a service's change have found so far. Absent: no. */
+/** What the phases of a plan have found so far. Absent: no. */
 export interface Findings {
   /** The host differs from the current step. */
   readonly differs?: boolean;
@@ -23,82 +23,121 @@ export interface Findings {
   /** A rollback restarts no healthy process. It may itself be what the quorum or a hand-over would wait for. */
   readonly isExempt?: boolean;
   readonly needsGate?: boolean;
+  /** Only files have changed that the process isn't told about. */
+  readonly isUnnoticed?: boolean;
+  /** In a rollback: the service is drained, or its requests are held. */
+  readonly isOut?: boolean;
   /** The service got other members while it waited, so its change must be planned again. */
   readonly isOutdated?: boolean;
 }
 
 /** How far a change is. */
 export interface ChangeState extends Findings {
-  /** The index in the plan from which to continue. */
-  readonly position: number;
   /** The phases that have run, for any step. */
   readonly done: readonly Phase[];
 }
 
-/** A phase in a plan. */
-export interface PlannedPhase {
+/** A phase in any plan. */
+export interface Planned {
   readonly phase: Phase;
-  /** Undefined: it concerns the whole service. */
-  readonly step: RenderedStep | undefined;
-  readonly isDue: (state: ChangeState) => boolean | undefined;
+  /** Default: always. */
+  readonly isDue?: (state: ChangeState) => boolean | undefined;
 }
 
-type Row = readonly [Phase, PlannedPhase['isDue'], times?: 'once' | undefined];
+/** A phase in the plan of a service's change. */
+export interface PlannedPhase extends Planned {
+  /** Undefined: it concerns the whole service. */
+  readonly step: RenderedStep | undefined;
+}
+
+type Row = readonly [Phase, NonNullable<Planned['isDue']>, times?: 'once' | undefined];
 
 const always = (): boolean => true;
 
-/** The order of a change, and when each phase is due. A rollback or a removal has one undefined step. */
-export function planOf(trigger: Trigger, steps: readonly (RenderedStep | undefined)[]): PlannedPhase[] {
-  const forStep = (step: RenderedStep | undefined): PlannedPhase[] => {
-    const isProcess = step === undefined || step.type === 'service';
-    // A second copy needs the new files, and a reload needs no copy.
-    const leaves = (s: ChangeState) => s.needsDrain && (!s.needsSurge || (isProcess && s.restarts));
-    return planned(step, [
-      ['check', always],
-      ['fetch', (s) => s.needsFetch],
-      ['baseline', (s) => s.affects],
-      ['predict', (s) => s.affects],
-      ['availability', (s) => s.restarts && !s.isExempt, 'once'],
-      // A guard takes its clients back if the restart doesn't follow soon, so it hands over again just before.
-      ['hand-over-guards', (s) => s.restarts && s.hasGuards, isProcess ? undefined : 'once'],
-      ['hand-over-again', (s) => s.affects && isProcess && s.isGuard && s.done.includes('hand-over')],
-      ['find-peers', (s) => s.needsDrain, 'once'],
-      ['hand-over', (s) => leaves(s) && !s.isExempt, 'once'],
-      ['surge', (s) => leaves(s) && s.needsSurge, 'once'],
-      ['drain', leaves, 'once'],
-      ['announce', (s) => s.differs && isProcess],
-      ['hold', (s) => (s.restarts || s.changesPort) && isProcess, 'once'],
-      ['restart-helpers', (s) => s.differs && isProcess, 'once'],
-      ['refresh', (s) => s.differs],
-      ['apply', (s) => s.differs],
-      ['require-package', always],
-      ['await-proxy', always],
-      ['migrate', always],
-    ]);
-  };
+type Rules = Pick<TriggerRules, 'phases' | 'isRelease' | 'isUpdate'>;
+
+/** The order of a service's change, and when each phase is due. */
+export function planOf(rules: Rules, steps: readonly RenderedStep[]): PlannedPhase[] {
+  // A gate would keep the next update from a service that is unhealthy for another reason.
+  const isGated = (s: ChangeState) => s.needsGate && !(rules.isUpdate && s.isUnnoticed);
   return [
-    ...planned(undefined, [['recall-refusal', always, 'once']]),
-    ...steps.flatMap(forStep),
-    ...planned(undefined, [
+    ...planned(rules, undefined, [['compare', always, 'once']]),
+    ...steps.flatMap((step) => planStep(rules, step)),
+    ...planned(rules, undefined, [
       ['retire', always],
       ['assess', always],
-      ['health', (s) => s.needsGate],
-      ['rehearse', (s) => s.needsGate],
+      ['health', isGated],
+      ['rehearse', isGated],
       ['release', always],
-      ['observe', (s) => s.needsGate],
+      ['observe', isGated],
     ]),
-  ].filter(({ phase }) => hasPhase(trigger, phase));
+  ];
 }
 
-function planned(step: RenderedStep | undefined, rows: readonly Row[]): PlannedPhase[] {
-  return rows.map(([phase, isDue, times]) => ({
-    phase,
-    step,
-    isDue: (state) => !(times === 'once' && state.done.includes(phase)) && isDue(state),
-  }));
+/** The phases around one step. Without a step, they guard the restart of a rollback, or the stop of a removal. */
+export function planStep(rules: Rules, step?: RenderedStep): PlannedPhase[] {
+  const isProcess = step === undefined || step.type === 'service';
+  // A preparation works beside the running version. In a repair, though, its files are those of the running version.
+  const isAside = step?.isPreparation && (rules.isRelease || rules.isUpdate);
+  const affects = (s: ChangeState) => s.affects && !isAside;
+  // A second copy needs the new files, and a reload needs no copy.
+  const leaves = (s: ChangeState) => s.needsDrain && (!s.needsSurge || (isProcess && s.restarts));
+  return planned(rules, step, [
+    ['check', always],
+    ['fetch', (s) => s.needsFetch],
+    ['baseline', affects],
+    ['predict', affects],
+    ['availability', (s) => s.restarts && !s.isExempt, 'once'],
+    // A guard takes its clients back if the restart doesn't follow soon, so it hands over again just before.
+    ['hand-over-guards', (s) => s.restarts && s.hasGuards, isProcess ? undefined : 'once'],
+    ['hand-over-again', (s) => affects(s) && isProcess && s.isGuard && s.done.includes('hand-over')],
+    ['find-peers', (s) => s.needsDrain, 'once'],
+    ['hand-over', (s) => leaves(s) && !s.isExempt, 'once'],
+    ['surge', (s) => leaves(s) && s.needsSurge, 'once'],
+    ['drain', leaves, 'once'],
+    ['announce', (s) => s.differs && isProcess],
+    ['hold', (s) => (s.restarts || s.changesPort) && isProcess, 'once'],
+    ['restart-helpers', (s) => s.differs && isProcess, 'once'],
+    ['refresh', (s) => s.differs],
+    ['apply', (s) => s.differs],
+    ['require-package', always],
+    ['await-proxy', always],
+    ['migrate', always],
+  ]);
 }
 
-/** The phase to run now. Undefined: the plan has ended. */
-export function nextPhase(plan: readonly PlannedPhase[], state: ChangeState): PlannedPhase | undefined {
-  return state.isOutdated ? undefined : plan.slice(state.position).find(({ isDue }) => isDue(state));
+function planned({ phases }: Rules, step: RenderedStep | undefined, rows: readonly Row[]): PlannedPhase[] {
+  return rows
+    .filter(([phase]) => phases.includes(phase))
+    .map(([phase, isDue, times]) => ({
+      phase,
+      step,
+      isDue: (state) => !(times === 'once' && state.done.includes(phase)) && isDue(state),
+    }));
+}
+
+/** Runs one phase. It passes what it finds to `found`. */
+export type RunPhase<P extends Planned = PlannedPhase> = (
+  planned: P,
+  found: (findings: Findings) => void,
+  state: ChangeState,
+) => unknown;
+
+/** Runs the phases of a plan that are due, from its start. An error ends it, and so does `isOutdated`. */
+export async function execute<P extends Planned>(
+  plan: readonly P[],
+  known: Partial<ChangeState>,
+  run: RunPhase<P>,
+): Promise<ChangeState> {
+  let state: ChangeState = { done: [], ...known, isOutdated: false };
+  const found = (findings: Findings): void => {
+    state = { ...state, ...findings };
+  };
+  for (const next of plan) {
+    const { phase, isDue = always } = next;
+    if (state.isOutdated || !isDue(state)) continue;
+    await run(next, found, state);
+    state = { ...state, done: [...new Set([...state.done, phase])] };
+  }
+  return state;
 }

@@ -4,10 +4,10 @@ import { type ServiceInForce, setApplied } from '../model/state.js';
 import { StepFailed } from '../model/step-failed.js';
 import { keepEditsOfRemoved } from '../written/edits.js';
 import type { AttemptContext } from './attempt-context.js';
-import { execute } from './execute.js';
 import { guardPhases } from './guard-phases.js';
-import { planOf } from './plan.js';
+import { execute, planStep } from './plan.js';
 import { type StepDeps, undoContext } from './step-context.js';
+import { removal } from './triggers.js';
 
 /** Name of a removal in events and failures. */
 const step = 'remove';
@@ -23,36 +23,14 @@ export async function removeService(
   attempt: AttemptContext,
   isReplaced: boolean,
 ): Promise<void> {
-  const { journal, host, signals, progress, watcher, workers } = attempt;
-  const { state, supervisor } = host;
-  const { name, process, supervised, units } = service;
+  const { signals, progress, workers } = attempt;
+  const { name, process, drain } = service;
   throwIfStopped(signals);
   try {
-    // Its steps could make it join its peers again.
-    if (service.drain?.handOver !== undefined) await workers.lock(name);
-    if (!process.adopted) await drainFor(service, attempt);
-    await workers.lock(name);
-    const text = process.adopted
-      ? `releasing ${process.unit}`
-      : `stopping ${process.unit ?? name}, which this node no longer needs`;
-    progress.event(name, step, 'started', text);
-    if (!journal.removing().some((removed) => removed.name === name)) {
-      await journal.append({ kind: 'removing', service });
-    }
-    watcher.changing(name);
-    if (supervised && !process.adopted) await supervisor.stop(process);
-    for (const unit of units) await disableUnit(name, unit, attempt);
-    for (const warning of isReplaced ? [] : await keepEditsOfRemoved(name, host, attempt.redactor()))
-      progress.event(name, step, 'warning', warning);
-    await state.update(setApplied(name, undefined));
-    progress.event(
-      name,
-      step,
-      'done',
-      process.adopted
-        ? 'it keeps running; files and packages are kept'
-        : 'stopped; data, packages and files without secrets are kept',
-    );
+    // An update could make a service that hands over join its peers again. Any other follows the members meanwhile.
+    const locked = drain?.handOver === undefined ? [] : [name];
+    if (!process.adopted) await workers.withFiles(locked, 'change', () => drainFor(service, attempt));
+    await workers.withFiles([name], 'change', () => stop(service, attempt, isReplaced));
   } catch (thrown) {
     if (thrown instanceof Interrupted || thrown instanceof Superseded) throw thrown;
     const error = StepFailed.of(name, step, thrown);
@@ -61,10 +39,32 @@ export async function removeService(
   }
 }
 
+async function stop(service: ServiceInForce, attempt: AttemptContext, isReplaced: boolean): Promise<void> {
+  const { journal, host, progress, watcher } = attempt;
+  const { name, process, supervised, units } = service;
+  const text = process.adopted
+    ? `releasing ${process.unit}`
+    : `stopping ${process.unit ?? name}, which this node no longer needs`;
+  progress.event(name, step, 'started', text);
+  if (!journal.removing().some((removed) => removed.name === name)) {
+    await journal.append({ kind: 'removing', service });
+  }
+  watcher.changing(name);
+  if (supervised && !process.adopted) await host.supervisor.stop(process);
+  for (const unit of units) await disableUnit(name, unit, attempt);
+  for (const warning of isReplaced ? [] : await keepEditsOfRemoved(name, host, attempt.redactor()))
+    progress.event(name, step, 'warning', warning);
+  await host.state.update(setApplied(name, undefined));
+  const result = process.adopted
+    ? 'it keeps running; files and packages are kept'
+    : 'stopped; data, packages and files without secrets are kept';
+  progress.event(name, step, 'done', result);
+}
+
 /** Drains the service first if other nodes serve it, so that no requests are lost. */
 async function drainFor(service: ServiceInForce, attempt: AttemptContext): Promise<void> {
   const target = { ...service, asked: 'stop', change: 'removal' } as const;
-  await execute(planOf('removal', [undefined]), { affects: true }, guardPhases(target, attempt));
+  await execute(planStep(removal), { affects: true }, guardPhases(target, attempt));
 }
 
 /** Journaled like a unit step, so that a rollback restores it. */

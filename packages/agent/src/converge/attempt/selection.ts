@@ -1,11 +1,9 @@
 import { withoutSupplied } from '../certificates/supplied.js';
 import { isPreparation } from '../container/preparation.js';
-import type { HostAccess } from '../context/host-access.js';
 import type { RenderedService } from '../model/rendered.js';
 import { type ConvergeState, isInForce, type ServiceInForce } from '../model/state.js';
-import type { AttemptBegin, Journal } from './journal.js';
-import type { Trigger } from './triggers.js';
-import { triggers } from './triggers.js';
+import type { AttemptContext } from './attempt-context.js';
+import type { AttemptBegin } from './journal.js';
 
 /** The services that an attempt works on. Before version 0.4, an update or repair covered all that differed. */
 export function servicesToApply(
@@ -27,11 +25,11 @@ export function servicesToApply(
  */
 export function stepsToApply(
   service: RenderedService,
-  { trigger, journal, host }: { trigger: Trigger; journal: Journal; host: HostAccess },
+  { rules, journal, host }: Pick<AttemptContext, 'rules' | 'journal' | 'host'>,
 ): RenderedService {
-  if (trigger === 'preparation')
+  if (rules.onlyPrepares)
     return { ...service, steps: service.steps.filter((step) => isPreparation(step, service)) };
-  const drifted = triggers[trigger].isUpdate ? undefined : journal.begin.drifted?.[service.name];
+  const drifted = rules.isUpdate ? undefined : journal.begin.drifted?.[service.name];
   if (drifted === undefined || !isInForce(service, host.state.current)) return withoutSupplied(service);
   const steps = service.steps.filter(({ id, type }) => type === 'service' || drifted.includes(id));
   return { ...service, steps };

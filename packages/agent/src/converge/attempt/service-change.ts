@@ -20,16 +20,14 @@ import type { AttemptContext } from './attempt-context.js';
 import { awaitProxy } from './await-proxy.js';
 import { ChangeGate } from './change-gate.js';
 import { endSurge, undrainService } from './drain.js';
-import type { RunPhase } from './execute.js';
-import { execute } from './execute.js';
 import { forgetIfDrifted } from './forget-if-drifted.js';
 import type { Target } from './guard-phases.js';
 import { guardPhases } from './guard-phases.js';
 import { announceChange } from './hold.js';
 import { gateStep } from './observe.js';
 import { pendingCommand } from './pending-command.js';
-import type { ChangeState, Findings, PlannedPhase } from './plan.js';
-import { planOf } from './plan.js';
+import type { ChangeState, Findings, PlannedPhase, RunPhase } from './plan.js';
+import { execute, planOf } from './plan.js';
 import { rehearsalOf } from './rehearse.js';
 import { reportFailure } from './report-failure.js';
 import { restartHelpers } from './restart-helpers.js';
@@ -41,7 +39,6 @@ import { stepContext } from './step-context.js';
 import { staysDown } from './stopped-by-hand.js';
 import { needsSurge, surgeService } from './surge.js';
 import type { Phase } from './triggers.js';
-import { triggers } from './triggers.js';
 import type { ValidationCache } from './validation-cache.js';
 
 /**
@@ -103,15 +100,18 @@ export class ServiceChange {
   }
 
   /** Resolves with what shows that the change is good, if there was one. Throws StepFailed, Superseded or Interrupted. */
-  async run(): Promise<ServiceEvidence__Output | undefined> {
-    const { trigger, journal, workers, host } = this.#attempt;
-    await workers.lock(this.#service.name);
+  run(): Promise<ServiceEvidence__Output | undefined> {
+    return this.#attempt.workers.withFiles([this.#service.name], 'change', () => this.#change());
+  }
+
+  async #change(): Promise<ServiceEvidence__Output | undefined> {
+    const { rules, journal, host } = this.#attempt;
     await this.#refresh();
     let state: Partial<ChangeState> = {};
     try {
       do {
         const { steps } = stepsToApply(this.#service, this.#attempt);
-        state = await execute(planOf(trigger, steps), state, (...given) => this.#run(...given));
+        state = await execute(planOf(rules, steps), state, (...given) => this.#run(...given));
       } while (state.isOutdated);
     } finally {
       this.#gate.close();
@@ -174,15 +174,15 @@ export class ServiceChange {
   async #forService(...[{ phase }, found, { done }]: Parameters<RunPhase>): Promise<void> {
     const [service, attempt] = [this.#service, this.#attempt];
     switch (phase) {
-      case 'recall-refusal':
-        return this.#gate.recallRefusal();
+      case 'compare':
+        return this.#gate.compare();
       case 'retire':
         await retireTasks(service, attempt).catch((thrown: unknown) => {
           throw StepFailed.of(service.name, 'task', thrown);
         });
         return retireUnits(service, attempt);
       case 'assess':
-        return found({ needsGate: this.#needsGate() });
+        return found(this.#assess());
       case 'health':
         attempt.progress.enter('gating');
         return this.#gate.health(done.includes('hand-over-guards'));
@@ -192,18 +192,15 @@ export class ServiceChange {
         await undrainService(service.name, attempt);
         return endSurge(service.name, attempt);
       case 'observe':
-        attempt.workers.observed = service.name;
-        if (service.drain?.handOver === undefined) attempt.workers.unlock(service.name, 'new');
         await this.#gate.observe(this.#followsRestart);
-        attempt.workers.observed = undefined;
         return attempt.progress.enter('converging');
     }
   }
 
   /** It replaces an expired certificate. */
   get #isRescue(): boolean {
-    const { trigger, supply } = this.#attempt;
-    return !triggers[trigger].isRelease && supply.replacesExpired(this.#service.name, this.#service.supplied);
+    const { rules, supply } = this.#attempt;
+    return !rules.isRelease && supply.replacesExpired(this.#service.name, this.#service.supplied);
   }
 
   /** Throws, except in a rescue. Only a refused file stops that, because a rollback would restore the old certificate. */
@@ -223,8 +220,8 @@ export class ServiceChange {
   }
 
   async #check(step: RenderedStep): Promise<Findings> {
-    const { trigger, journal, host, signals, progress } = this.#attempt;
-    const { isRelease, isUpdate } = triggers[trigger];
+    const { rules, journal, host, signals, progress } = this.#attempt;
+    const { isRelease } = rules;
     const { name } = this.#service;
     throwIfStopped(signals);
     await recordClaims(name, [step], host);
@@ -238,12 +235,10 @@ export class ServiceChange {
     await forgetIfDrifted(step, name, host.state);
     this.#difference = difference;
     const isReady = this.#fetched.has(step.id) || journal.hasBegun(name, step.id);
-    // A repair works on the files of the running version.
-    const isAside = isPreparation(step, this.#service) || (step.isPreparation && (isRelease || isUpdate));
     return {
       differs: true,
       needsFetch: !isReady && (isFetched(step) || step.type === 'package'),
-      affects: !isAside,
+      affects: !isPreparation(step, this.#service),
     };
   }
 
@@ -264,11 +259,11 @@ export class ServiceChange {
   }
 
   async #fetch(step: RenderedStep): Promise<void> {
-    const { trigger, ahead, journal, locks, signals, revisions } = this.#attempt;
+    const { rules, ahead, journal, locks, signals, revisions } = this.#attempt;
     const context = this.#context(step);
     this.#fetched.add(step.id);
     // What was fetched ahead belongs to the running revision.
-    if (isFetched(step) && (triggers[trigger].isRelease || revisions().length === 0))
+    if (isFetched(step) && (rules.isRelease || revisions().length === 0))
       await ahead.finish(
         journal.begin.revision,
         context,
@@ -315,9 +310,11 @@ export class ServiceChange {
   #whileFollowing(phase: Phase, work: () => Promise<unknown>): Promise<unknown> {
     const { journal, workers } = this.#attempt;
     const { name, drain } = this.#service;
-    if (!waits.includes(phase) || journal.hasTouched(name) || drain?.handOver) return work();
+    if (drain?.handOver) return work();
+    if (phase === 'observe') return workers.withFiles([name], 'observe', work);
+    if (!waits.includes(phase) || journal.hasTouched(name)) return work();
     this.#hasWaited = true;
-    return workers.whileUnlocked(name, work);
+    return workers.withFiles([name], 'wait', work);
   }
 
   /** Takes over the members that the service has followed before its first step. Returns whether there are any. */
@@ -334,19 +331,19 @@ export class ServiceChange {
     return true;
   }
 
-  #needsGate(): boolean {
-    const { trigger, journal, host, progress } = this.#attempt;
+  #assess(): Findings {
+    const { journal, host, progress } = this.#attempt;
     const { name, steps } = this.#service;
     const state = host.state.current;
-    if (!journal.hasBegun(name) && isInForce(this.#service, state) && !this.#gate.wasRefused) return false;
+    if (!journal.hasBegun(name) && isInForce(this.#service, state) && !this.#gate.wasRefused) return {};
     if (this.#isLeftDown || isStopped(name, state)) {
       progress.event(name, 'health', 'output', 'not checked, because it is stopped');
-      return false;
+      return {};
     }
     const changed = steps.filter(({ id }) => journal.hasBegun(name, id));
     const isUnnoticed = changed.length > 0 && changed.every((step) => step.type === 'file' && !step.notify);
     // A rescued service may only be healthy once its peers have their certificates.
-    return !(triggers[trigger].isUpdate && isUnnoticed) && !this.#isRescue;
+    return { needsGate: !this.#isRescue, isUnnoticed };
   }
 }
 

@@ -1,6 +1,5 @@
 import { wasStoppedByHand } from '../../supervise/revive.js';
 import type { AttemptContext } from './attempt-context.js';
-import { triggers } from './triggers.js';
 
 /**
  * Whether a unit of a service must stay down, because somebody stopped it on the host. With `drift: report`, only a
@@ -9,9 +8,9 @@ import { triggers } from './triggers.js';
 export async function staysDown(
   service: string,
   unit: string | undefined,
-  { trigger, journal, host }: Pick<AttemptContext, 'trigger' | 'journal' | 'host'>,
+  { rules, journal, host }: Pick<AttemptContext, 'rules' | 'journal' | 'host'>,
 ): Promise<boolean> {
-  if (triggers[trigger].isRelease || unit === undefined || host.supervisor.kind !== 'systemd') return false;
+  if (rules.isRelease || unit === undefined || host.supervisor.kind !== 'systemd') return false;
   const { manifest, drifted = {} } = journal.begin;
   const isMeant = ({ name }: { readonly name: string }): boolean => name === service;
   if (Object.hasOwn(drifted, service) || manifest.services.find(isMeant)?.drift === 'repair') return false;

@@ -10,8 +10,8 @@ export interface RestoredService {
   readonly service: ServiceInForce;
   /** Its process was started or reloaded. */
   readonly isReloaded: boolean;
-  /** The result of the gate that ended its drain; undefined: there was none. */
-  readonly gate: 'passed' | StepError | undefined;
+  /** The result of the gate that ended its drain; absent: there was none. */
+  readonly gate?: 'passed' | StepError;
 }
 
 /** How long a process that the rollback didn't touch may be unhealthy, milliseconds. It has nothing to load. */

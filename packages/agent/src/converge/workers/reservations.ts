@@ -1,17 +1,37 @@
+import { type AttemptSignals, throwIfStopped } from '../context/signals.js';
 import { isProxyMembersStep } from '../proxy/proxy-steps.js';
+import type { UpdateMode } from './service-worker.js';
 import type { Workers } from './workers.js';
 
-/** The workers that one attempt has. Calls for other services do nothing. */
+/** What an attempt does with the files of a service. */
+export type FileUse = 'inspect' | 'wait' | 'change' | 'serve' | 'observe' | 'restore';
+
+/**
+ * What updates may do `during` each use, and `after` it has succeeded. A use that fails keeps its mode, because the files
+ * may be half changed. One without `after` changes no file, so the former mode always returns.
+ */
+const modes: Readonly<Record<FileUse, { readonly during: UpdateMode; readonly after?: UpdateMode }>> = {
+  // An update's reload would disturb a validation or a health check.
+  inspect: { during: 'locked' },
+  // Only for a service that the attempt hasn't touched.
+  wait: { during: 'separate' },
+  change: { during: 'locked', after: 'locked' },
+  serve: { during: 'joined', after: 'joined' },
+  observe: { during: 'observed', after: 'joined' },
+  restore: { during: 'locked', after: 'separate' },
+};
+
+/**
+ * The workers that one attempt has. It gets them only for a scope, so none can be forgotten: a revision with `hold` and
+ * `borrow`, any other attempt from the `ServiceWorker.run` around it.
+ */
 export class Reservations {
-  /** The service whose traffic is being judged. No update may restart it. */
-  observed: string | undefined;
   /** The failure of an update that has joined the attempt. */
   error: unknown;
   /** The digests of such updates whose files a service has rejected. */
   readonly rejected: Set<string> = new Set();
   readonly #workers: Workers;
   readonly #names = new Set<string>();
-  readonly #joined = new Set<string>();
   readonly #proxyLists = new Map<string, readonly string[]>();
 
   /** `own`: the service whose worker runs the attempt. */
@@ -28,56 +48,64 @@ export class Reservations {
     return this.#names.has(service);
   }
 
-  /** Waits for the service's running change. False: `signal` ended the wait. */
-  async reserve(service: string, signal?: AbortSignal): Promise<boolean> {
-    if (!this.has(service) && (await this.#workers.of(service).reserve(signal))) this.#names.add(service);
-    return this.has(service);
-  }
-
-  /** Call it while the service is locked. */
-  release(service: string): void {
-    this.#joined.delete(service);
-    if (this.#names.delete(service)) this.#workers.of(service).release();
-  }
-
-  /** Keeps all updates away from the service's files. */
-  async lock(service: string): Promise<void> {
-    this.#proxyLists.delete(service);
-    if (this.has(service)) await this.#workers.of(service).lock();
-  }
-
-  async lockAll(): Promise<void> {
-    // The others still follow while a slow one ends.
-    await Promise.all(this.names.map((name) => this.#workers.of(name).updated()));
-    await Promise.all(this.names.map((name) => this.lock(name)));
+  /** Whether an update of the service may add steps to the attempt's journal. */
+  isJoined(service: string): boolean {
+    return this.has(service) && ['joined', 'observed'].includes(this.#workers.of(service).mode);
   }
 
   /**
-   * Allows updates. If the service has its `old` version, they have their own journal, because a rollback must not bring
-   * back a former pool. With the `new` one they join the attempt, because a file can have only one backup.
+   * Runs `work` once the running changes of these services have ended, and then releases all workers. `isHalfChanged`: an
+   * earlier agent has left the service so, and no update may reach it even while the others are awaited.
    */
-  unlock(service: string, version: 'old' | 'new'): void {
-    if (!this.has(service)) return;
-    this.#joined[version === 'new' ? 'add' : 'delete'](service);
-    this.#workers.of(service).unlock();
+  async hold<T>(
+    services: readonly string[],
+    isHalfChanged: (service: string) => boolean,
+    work: () => Promise<T>,
+  ): Promise<T> {
+    try {
+      await Promise.all(
+        services.map(async (name) => {
+          await this.#reserve(name);
+          if (isHalfChanged(name)) await this.#workers.of(name).enter('locked');
+        }),
+      );
+      return await work();
+    } finally {
+      for (const name of this.names) this.#release(name);
+    }
   }
 
-  isJoined(service: string): boolean {
-    return this.#joined.has(service);
+  /**
+   * Within `hold`: runs `work` with one more worker, unless that stays busy for `waitMs`. `work` resolves with whether it
+   * has changed the service. If so, or if it fails, the worker stays for the commit or the rollback.
+   */
+  async borrow(
+    service: string,
+    { waitMs, signals }: { readonly waitMs: number; readonly signals: AttemptSignals },
+    work: () => Promise<boolean>,
+  ): Promise<void> {
+    if (!(await this.#reserve(service, waitMs, signals.wakes))) return throwIfStopped(signals);
+    if (await work()) return;
+    await this.#workers.of(service).enter('locked');
+    this.#release(service);
   }
 
-  async whileLocked<T>(service: string, work: () => Promise<T>): Promise<T> {
-    const worker = this.#workers.of(service);
-    if (!this.has(service) || worker.isLocked) return work();
-    await worker.lock();
-    return work().finally(() => worker.unlock());
-  }
-
-  /** For a wait before the service's first step. */
-  async whileUnlocked<T>(service: string, wait: () => Promise<T>): Promise<T> {
-    if (!this.has(service)) return wait();
-    this.unlock(service, 'old');
-    return wait().finally(() => this.#workers.of(service).lock());
+  /** Runs `work`, and lets updates do what that use allows. It ignores services whose worker the attempt doesn't have. */
+  async withFiles<T>(services: readonly string[], use: FileUse, work: () => Promise<T>): Promise<T> {
+    const { during, after } = modes[use];
+    const workers = services.filter((name) => this.has(name)).map((name) => this.#workers.of(name));
+    const former = workers.map((worker) => ({ worker, mode: worker.mode }));
+    if (after !== undefined && during === 'locked') {
+      // The others still follow while a slow update ends.
+      if (workers.length > 1) await Promise.all(workers.map((worker) => worker.updated()));
+      for (const name of services) this.#proxyLists.delete(name);
+    }
+    await Promise.all(workers.map((worker) => worker.enter(during)));
+    if (after === undefined)
+      return work().finally(() => Promise.all(former.map(({ worker, mode }) => worker.enter(mode))));
+    const result = await work();
+    if (after !== during) await Promise.all(workers.map((worker) => worker.enter(after)));
+    return result;
   }
 
   /** The steps with the nodes of local proxies that the change has passed. They follow even while the service is locked. */
@@ -89,5 +117,16 @@ export class Reservations {
     if (!this.has(service)) return;
     if (isProxyMembersStep(step)) this.#proxyLists.set(service, [...this.proxyLists(service), step]);
     if (this.#proxyLists.has(service)) this.#workers.of(service).catchUp();
+  }
+
+  async #reserve(service: string, waitMs?: number, signal?: AbortSignal): Promise<boolean> {
+    if (await this.#workers.of(service).reserve(waitMs, signal)) this.#names.add(service);
+    return this.has(service);
+  }
+
+  #release(service: string): void {
+    this.#names.delete(service);
+    this.#proxyLists.delete(service);
+    this.#workers.of(service).release();
   }
 }

@@ -5,6 +5,17 @@ import { Lock } from './lock.js';
 /** Work on the host. `superseded` aborts when a manifest replaces it. Undefined: there was nothing to do. */
 export type Job = (superseded: AbortSignal) => Promise<Outcome | undefined>;
 
+/** How an update with new members, a lease or a certificate reaches a service. */
+export type UpdateMode =
+  /** No change has touched its files. The update has its own journal, because a rollback must not bring back a former pool. */
+  | 'separate'
+  /** It has its new files, and is healthy. The update joins the change's journal, because a file can have only one backup. */
+  | 'joined'
+  /** The same, but its traffic is being judged, so no update may restart it. */
+  | 'observed'
+  /** It may have some old and some new files. The update waits, because a reload could load half a configuration. */
+  | 'locked';
+
 export interface WorkerOptions {
   readonly clock: Clock;
   readonly stopping: AbortSignal;
@@ -27,7 +38,7 @@ export class ServiceWorker {
   #changes = 0;
   #job: AbortController | undefined;
   #update: { readonly done: Promise<void>; readonly end: AbortController } | undefined;
-  #isLocked = false;
+  #mode: UpdateMode = 'separate';
   /** The service may not have the current facts. */
   #isOutdated = false;
   /** Another update must follow the one in progress. */
@@ -43,8 +54,12 @@ export class ServiceWorker {
     return this.#queue.isHeld;
   }
 
+  get mode(): UpdateMode {
+    return this.#mode;
+  }
+
   get isLocked(): boolean {
-    return this.#isLocked;
+    return this.#mode === 'locked';
   }
 
   get isIdle(): boolean {
@@ -61,7 +76,7 @@ export class ServiceWorker {
     await this.#queue.acquire();
     this.#job = new AbortController();
     try {
-      await this.lock();
+      await this.enter('locked');
       return this.#options.stopping.aborted ? { kind: 'interrupted' } : await job(this.#job.signal);
     } finally {
       this.#job = undefined;
@@ -69,15 +84,20 @@ export class ServiceWorker {
     }
   }
 
-  /** Gives the service to a revision, before all waiting jobs, until `release`. False: `signal` ended the wait. */
-  reserve(signal?: AbortSignal): Promise<boolean> {
-    return this.#queue.acquire(signal, true);
+  /** For `Reservations`: takes the service before all waiting jobs. False: it stayed busy for `waitMs`, or until `signal`. */
+  async reserve(waitMs: number = Number.POSITIVE_INFINITY, signal?: AbortSignal): Promise<boolean> {
+    if (!this.isReserved || !Number.isFinite(waitMs)) return this.#queue.acquire(signal, true);
+    if (waitMs === 0) return false;
+    const timeout = new AbortController();
+    const ended = AbortSignal.any(signal ? [timeout.signal, signal] : [timeout.signal]);
+    void this.#options.clock.sleep(waitMs, ended).then(() => timeout.abort());
+    return this.#queue.acquire(ended, true).finally(() => timeout.abort());
   }
 
   release(): void {
     this.#changes += 1;
     this.#queue.release();
-    this.unlock();
+    void this.enter('separate');
     if (this.isIdle) this.#options.becameIdle();
   }
 
@@ -88,15 +108,11 @@ export class ServiceWorker {
     if (end) void this.#options.clock.sleep(graceMs, end.signal).then(() => end.abort());
   }
 
-  /** Resolves when an update in progress has ended. */
-  async lock(): Promise<void> {
-    this.#isLocked = true;
-    await this.updated();
-  }
-
-  unlock(): void {
-    this.#isLocked = false;
-    this.catchUp();
+  /** Locking waits for the update in progress. Any other mode starts the update that was held back. */
+  async enter(mode: UpdateMode): Promise<void> {
+    this.#mode = mode;
+    if (mode === 'locked') await this.updated();
+    else this.catchUp();
   }
 
   async updated(): Promise<void> {
