@@ -119,7 +119,7 @@ export class Attempts {
     return run(attempt).finally(() => this.#running.delete(attempt));
   }
 
-  async #withWorkers(
+  #withWorkers(
     begin: AttemptBegin,
     left: Journal | undefined,
     parts: Parts,

@@ -164,12 +164,12 @@ export class ChangeGate implements BetweenChecks {
 
   /** A load balancer that took new members without a reload needs only one good check. Other nodes' drains wait for it. */
   #gated(): RenderedService {
-    const { rules, journal } = this.#attempt;
+    const { journal } = this.#attempt;
     const { name, health } = this.#service;
     const isBalancer = journal.begin.manifest.services.some(
       (one) => one.name === name && kindOfService(one) === 'load-balancer',
     );
-    const isBrief = rules.isUpdate && isBalancer && !journal.hasBegunProcess(name);
+    const isBrief = this.#attempt.rules.isUpdate && isBalancer && !journal.hasBegunProcess(name);
     return isBrief && health ? { ...this.#service, health: { ...health, healthyForMs: 0 } } : this.#service;
   }
 
