@@ -227,7 +227,7 @@ export const subjects: readonly Subject[] = [
   ),
   subject(
     [
-      controller('serve/topology/'),
+      controller('serve/topology/ observe/causes/'),
       ['packages/console/src/observe/', 'test/lab/subjects/console/map-shop.py'],
     ],
     [lab('console/console-map.')],

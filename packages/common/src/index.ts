@@ -68,6 +68,7 @@ export * from './base/files/read-if-exists.js';
 export * from './base/files/sha256.js';
 export * from './base/files/tar-entries.js';
 export * from './base/files/write-file-atomic.js';
+export * from './base/graph-walks.js';
 export * from './base/installation.js';
 export { loadGrpc, loadYaml } from './base/lazy.js';
 export * from './base/log/logger.js';
@@ -79,7 +80,6 @@ export { runUntilSignal, type Stoppable } from './base/process/run-until-signal.
 export * from './base/process/serial-queue.js';
 export { type Lifecycle, ShutdownStack } from './base/process/shutdown-stack.js';
 export { isPublicAddress } from './base/public-address.js';
-export * from './base/reachable.js';
 export * from './base/text/copy-string.js';
 export * from './base/text/decode-text.js';
 export * from './base/text/escape-text.js';

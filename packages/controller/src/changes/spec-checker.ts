@@ -378,9 +378,8 @@ export class SpecChecker {
   #checkCallers({ spec, blueprints }: SpecWithBlueprints, document: YamlDocument): void {
     const { nodes } = this.#deps;
     const places = nodes.places().filter(({ name }) => nodes.facts(name)['supervisor'] === 'process');
-    for (const { caller, path } of places.length === 0
-      ? []
-      : callsAmong(serviceGraph({ spec, blueprints }).edges())) {
+    if (places.length === 0) return;
+    for (const { caller, path } of callsAmong(serviceGraph({ spec, blueprints }).edges())) {
       const place = places.find((one) => runsOn(spec.services[caller] ?? { nodes: [] }, one));
       if (place === undefined) continue;
       const message = `services.${caller}: its local proxy needs systemd, but the agent on ${place.name} has "supervisor: process". Choose another node, or use { address: SERVICE } without a proxy`;

@@ -1,7 +1,7 @@
 import { formatPath } from '../../base/config/describe-mistake.js';
 import { meantOrKnown } from '../../base/config/nearest.js';
+import { reachable } from '../../base/graph-walks.js';
 import { memoizeByIdentity } from '../../base/memoize.js';
-import { reachable } from '../../base/reachable.js';
 import type { Blueprint } from '../blueprint/blueprint.js';
 import type { BlueprintSet } from '../blueprint/blueprint-set.js';
 import { serviceGraph } from '../references/service-graph.js';

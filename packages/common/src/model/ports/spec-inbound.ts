@@ -35,20 +35,17 @@ function targetsIn(value: unknown, keys: readonly string[]): Target[] {
   return [...own, ...Object.values(value).flatMap((inner) => targetsIn(inner, keys))];
 }
 
-function targetsOf(client: ServiceSpec, spec: Spec, blueprints: BlueprintSet): Target[] {
+function targetsOf(name: string, client: ServiceSpec, spec: Spec, blueprints: BlueprintSet): Target[] {
   const blueprint = blueprints.get(client.blueprint);
   if (blueprint === undefined) return [];
   const keys = clientPortKeys.get(kindOf(blueprint)) ?? ['backendPort'];
   const layers = resolveEachLayer(blueprint, withBackendPort(client, spec, blueprints));
+  const edges = serviceGraph({ spec, blueprints }).from(name, 'address', 'call');
   return [
     ...layers.flatMap(({ params }) => targetsIn(params, keys)),
-    // `{ host: NAME }` alone doesn't say which port is used.
-    ...addressReferences(client, blueprints).flatMap(({ name, key, via, options }) => [
-      {
-        service: name,
-        port: key === 'address' || via ? (options?.port ?? mainPort(spec, name, blueprints)) : 0,
-      },
-      { service: name, port: via && proxyTarget(spec, name, blueprints)?.checkPort },
+    ...edges.flatMap(({ to, port, reference }) => [
+      { service: to, port },
+      { service: to, port: reference?.via && proxyTarget(spec, to, blueprints)?.checkPort },
     ]),
   ];
 }
@@ -65,7 +62,7 @@ export function specInbound(
     const addresses = nodes
       .flatMap((node) => (runsOn(service, node) && node.address) || [])
       .slice(0, mostNodes);
-    const [ports, targets] = [new SpecPorts(name, service, blueprint), targetsOf(service, spec, blueprints)];
+    const [ports, targets] = [new SpecPorts(name, service, blueprint), targetsOf(name, service, spec, blueprints)];
     return { name, service, blueprint, addresses, ports, targets };
   });
   const clientsOf = (name: string) =>

@@ -1,6 +1,6 @@
+import { reachable } from '../../base/graph-walks.js';
 import { firstOfEach, getOrAdd, groupBy } from '../../base/maps.js';
 import { memoizeByIdentity } from '../../base/memoize.js';
-import { reachable } from '../../base/reachable.js';
 import type { BlueprintSet, SpecContent } from '../blueprint/blueprint-set.js';
 import type { Spec } from '../spec/spec.js';
 import type { Call } from './calls.js';

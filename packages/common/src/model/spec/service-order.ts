@@ -1,4 +1,4 @@
-import { reachable } from '../../base/reachable.js';
+import { dependenciesFirst, reachable } from '../../base/graph-walks.js';
 import type { ServiceSpec } from './spec.js';
 
 type Services = Readonly<Record<string, Pick<ServiceSpec, 'needs'>>>;
@@ -8,16 +8,8 @@ type Services = Readonly<Record<string, Pick<ServiceSpec, 'needs'>>>;
  * names in `needs` are ignored. In a cycle, which `needsCycle` finds, each service appears once.
  */
 export function orderServices(services: Services): string[] {
-  const ordered = new Set<string>();
-  const begun = new Set<string>();
-  const visit = (name: string) => {
-    if (begun.has(name) || !Object.hasOwn(services, name)) return;
-    begun.add(name);
-    for (const needed of services[name]?.needs ?? []) visit(needed);
-    ordered.add(name);
-  };
-  for (const name of Object.keys(services)) visit(name);
-  return [...ordered];
+  const isKnown = (name: string): boolean => Object.hasOwn(services, name);
+  return dependenciesFirst(Object.keys(services), (name) => services[name]?.needs?.filter(isKnown) ?? []);
 }
 
 /**

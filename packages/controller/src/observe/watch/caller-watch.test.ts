@@ -1,6 +1,8 @@
+import type { GateRules } from '@shoal/common';
 import t from 'tap';
-import { shapes } from './caller-cluster.test.support.js';
+import { CallerCluster, shapes, topologyOf } from './caller-cluster.test.support.js';
 import { type Disturbance, type History, playRelease } from './caller-history.test.support.js';
+import { findCause } from './causes.js';
 
 /** The first of two instances is drained from second 5 to 13. */
 const calm: History = {
@@ -76,4 +78,15 @@ t.test("an error that begins while a canary waits isn't blamed on the next node"
 
 t.test("slow starts on several nodes don't add up to a failure", async (t) => {
   t.equal((await play({ coldStart: 5, apis: 4, prepare: 1, drain: 3, rate: 10 })).refusal, undefined);
+});
+
+t.test('of several failing dependencies, the one where the trouble begins is named', async (t) => {
+  const cluster = new CallerCluster(topologyOf('gateway', 1, 1));
+  const rules = { observeMs: 0, minRequests: 10 } as GateRules;
+  const trouble = { service: 'shop', node: 'shop1', since: 0, before: undefined, rules };
+  const cause = () => findCause({ ...trouble, isUnchanged: () => false }, cluster.deps);
+  cluster.status('gateway1').health = 'unhealthy';
+  t.equal(await cause(), 'gateway on gateway1, which it needs, is unhealthy');
+  cluster.status('api1').health = 'unhealthy';
+  t.equal(await cause(), 'api on api1, which it needs, is unhealthy');
 });

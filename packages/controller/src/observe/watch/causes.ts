@@ -1,5 +1,6 @@
 import type { GateRules, NodeView, TrafficWindow } from '@shoal/common';
 import type { Nodes } from '../../fleet/nodes/nodes.js';
+import { traceCauses } from '../causes/trace-causes.js';
 import type { NodeQuestions } from './ask-nodes.js';
 import { trafficProblem } from './finding.js';
 import { findSwitchover } from './switchover.js';
@@ -81,7 +82,10 @@ export async function findCallerCause(
   );
 }
 
-/** What is wrong with the services that one needs. Those that depend on `changed` may only show its fault. */
+/**
+ * What is wrong with the services that one needs. Those that depend on `changed` may only show its fault. Dependencies
+ * are asked before their users, so the first fault is where the trouble begins, and the other nodes needn't be asked.
+ */
 async function faultInNeeds(
   trouble: Trouble,
   changed: string,
@@ -89,12 +93,16 @@ async function faultInNeeds(
 ): Promise<string | undefined> {
   const { nodes, questions, topology } = deps;
   const { service, since, rules } = trouble;
-  for (const needed of topology.graph.allDependencies(service).filter((name) => name !== changed)) {
+  const affected = traceCauses<string, boolean>([service], {
+    dependenciesOf: (name) => topology.graph.dependencies(name),
+    judge: (name, behind) => name === changed || [...behind.values()].includes(true),
+  });
+  for (const [needed, isAffected] of affected) {
+    if (needed === service || needed === changed) continue;
     const names = topology.nodesOf(needed, nodes.places()).map(({ name }) => name);
     const silent = await Promise.all(
       names.slice(0, mostAsked).map(async (name) => !(await questions.answers(name))),
     );
-    const isAffected = topology.graph.allDependencies(needed).includes(changed);
     for (const [index, name] of names.entries()) {
       if (isAffected && !silent[index]) continue;
       const fault = silent[index] ? "doesn't answer" : faultOf(nodes.view(name), needed, since);

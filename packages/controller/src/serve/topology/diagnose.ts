@@ -1,4 +1,5 @@
-import { getOrAdd, type Notice, type TopologyEdge } from '@shoal/common';
+import { getOrAdd, memoizeByIdentity, type Notice, type TopologyEdge } from '@shoal/common';
+import { traceCauses } from '../../observe/causes/trace-causes.js';
 import type { Vertex } from './graph.js';
 import { type Instance, type Instances, isLost } from './instances.js';
 import { releaseFor } from './releases.js';
@@ -61,8 +62,7 @@ export function diagnose(snapshot: Snapshot, all: Instances): Diagnosis {
   for (const code of trafficAlerts)
     for (const alert of snapshot.alerts.filter((one) => one.code === code))
       getOrAdd(alerts, `service:${alert.subject.name}`, () => alert);
-  const subjects = dependenciesFirst(leastSuspectFirst(vertices, all)).flatMap((vertex): Subject | [] => {
-    if (!all.has(vertex)) return [];
+  const subjectOf = memoizeByIdentity((vertex: Vertex): Subject => {
     const instances = [...(all.get(vertex)?.values() ?? [])];
     const gone = instances
       .filter(({ symptom }) => symptom === 'lost')
@@ -75,10 +75,13 @@ export function diagnose(snapshot: Snapshot, all: Instances): Diagnosis {
       isUsed: used.has(vertex),
     };
   });
-  const findings = new Map<Vertex, Finding>();
-  // In a cycle, the first round judges one vertex before its dependency.
-  for (const subject of [...subjects, ...subjects])
-    findings.set(subject.vertex, judge(subject, dependenciesOf(subject.vertex, findings), snapshot));
+  const findings = traceCauses<Vertex, Finding>(leastSuspectFirst(vertices, all), {
+    dependenciesOf: ({ edges }) => edges.keys(),
+    judge: (vertex, behind) =>
+      all.has(vertex) ? judge(subjectOf(vertex), dependenciesOf(vertex, behind), snapshot) : undefined,
+    // Blame can move back and forth in a cycle, so these findings needn't settle.
+    mostRounds: 2,
+  });
   for (const entry of vertices.filter(({ kind }) => kind === 'entry'))
     if ([...entry.edges.keys()].some((balancer) => all.has(balancer)))
       findings.set(entry, judgeEntry(entry, findings));
@@ -107,19 +110,6 @@ function leastSuspectFirst(vertices: readonly Vertex[], all: Instances): Vertex[
     Math.max(0, ...Array.from(all.get(vertex)?.values() ?? [], ({ errorShare = 0 }) => errorShare));
   const callers = vertices.filter((vertex) => vertex.wiring?.called.size && shareOf(vertex) > 0);
   return [...callers.sort((a, b) => shareOf(a) - shareOf(b)), ...vertices];
-}
-
-function dependenciesFirst(vertices: readonly Vertex[]): Vertex[] {
-  const seen = new Set<Vertex>();
-  const order: Vertex[] = [];
-  const visit = (vertex: Vertex): void => {
-    if (seen.has(vertex)) return;
-    seen.add(vertex);
-    for (const target of vertex.edges.keys()) visit(target);
-    order.push(vertex);
-  };
-  for (const vertex of vertices) visit(vertex);
-  return order;
 }
 
 /** Without the causes that have come around a cycle: nothing explains itself. */

@@ -30,6 +30,10 @@ t.test('alerts about backends that have an alert of their own are consequences',
       ['lb', 'gw'],
     ],
     [['errors-high a on n1 behind n2', 'errors-high b on n2 behind n1'], []],
+    [
+      ['errors-high a on n1 behind n2', 'errors-high b on n2 behind n1', 'errors-high db on n1'],
+      ['a', 'b'],
+    ],
   ];
   for (const [words, expected] of table) {
     const found = [...consequencesIn(words.map(condition))].map(({ subject }) => subject.name);

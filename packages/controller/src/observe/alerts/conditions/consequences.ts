@@ -1,4 +1,6 @@
+import { getOrAdd } from '@shoal/common';
 import type { Condition } from '../../../records/feature/condition.js';
+import { traceCauses } from '../../causes/trace-causes.js';
 import type { AlertCode } from '../alert-codes.js';
 
 /** Conditions of the same group explain each other. */
@@ -13,20 +15,26 @@ const groups: readonly (readonly AlertCode[])[] = [
  * own. Conditions that would only explain each other are kept.
  */
 export function consequencesIn(conditions: readonly Condition[]): ReadonlySet<Condition> {
-  const consequences = new Set<Condition>();
-  for (const codes of groups) {
-    const group = conditions.filter(({ code }) => codes.some((one) => one === code));
-    const explained = new Set<string>();
-    let found = group.filter(({ backendNodes }) => backendNodes === undefined);
-    while (found.length > 0) {
-      for (const { code, nodes } of found)
-        if (code !== 'backend-down') for (const node of nodes) explained.add(node);
-      found = group.filter(
-        (condition) =>
-          !consequences.has(condition) && condition.backendNodes?.every((node) => explained.has(node)),
-      );
-      for (const condition of found) consequences.add(condition);
-    }
-  }
-  return consequences;
+  return new Set(
+    groups.flatMap((codes) =>
+      explainedIn(conditions.filter(({ code }) => codes.some((one) => one === code))),
+    ),
+  );
+}
+
+/** A condition depends on the nodes behind it, and a node on its own conditions. The finding is whether it has a known cause. */
+function explainedIn(group: readonly Condition[]): Condition[] {
+  const byNode = new Map<string, Condition[]>();
+  // A load balancer that has lost a backend may still answer well.
+  for (const condition of group.filter(({ code }) => code !== 'backend-down'))
+    for (const node of condition.nodes) getOrAdd(byNode, node, () => []).push(condition);
+  const symptoms = group.filter(({ backendNodes }) => backendNodes !== undefined);
+  const hasCause = traceCauses<Condition | string, boolean>(symptoms, {
+    dependenciesOf: (place) => (typeof place === 'string' ? byNode.get(place) : place.backendNodes) ?? [],
+    judge: (place, behind) =>
+      typeof place === 'string'
+        ? [...behind.values()].includes(true)
+        : (place.backendNodes ?? []).every((node) => behind.get(node)),
+  });
+  return symptoms.filter((condition) => hasCause.get(condition));
 }
