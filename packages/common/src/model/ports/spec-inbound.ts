@@ -2,9 +2,8 @@ import { isMapping } from '../../base/config/is-mapping.js';
 import type { BlueprintSet } from '../blueprint/blueprint-set.js';
 import { kindOf } from '../blueprint/kind.js';
 import type { BlueprintKind } from '../kinds/blueprint-kinds.js';
-import { mainPort, withBackendPort } from '../manifest/backend-ports.js';
+import { withBackendPort } from '../manifest/backend-ports.js';
 import { resolveEachLayer, resolveParams, runsOn } from '../manifest/resolve-params.js';
-import { addressReferences } from '../references/address-references.js';
 import { isBridged, proxyTarget } from '../references/local-proxy.js';
 import { callsAmong, serviceGraph } from '../references/service-graph.js';
 import type { ServiceSpec, Spec } from '../spec/spec.js';
@@ -62,7 +61,10 @@ export function specInbound(
     const addresses = nodes
       .flatMap((node) => (runsOn(service, node) && node.address) || [])
       .slice(0, mostNodes);
-    const [ports, targets] = [new SpecPorts(name, service, blueprint), targetsOf(name, service, spec, blueprints)];
+    const [ports, targets] = [
+      new SpecPorts(name, service, blueprint),
+      targetsOf(name, service, spec, blueprints),
+    ];
     return { name, service, blueprint, addresses, ports, targets };
   });
   const clientsOf = (name: string) =>

@@ -26,7 +26,11 @@ async function look(
   calledRelease?: string,
 ): Promise<{ instance: Instance; asked: number[] }> {
   const asked: number[] = [];
-  const topology = { httpPools: () => [], graph: { allDependencies: () => ['db'], dependencies: () => ['db'] }, nodesOf: () => [] };
+  const topology = {
+    httpPools: () => [],
+    graph: { allDependencies: () => ['db'], dependencies: () => ['db'] },
+    nodesOf: () => [],
+  };
   const parts = {
     nodes: {
       places: () => [],
