@@ -1,5 +1,12 @@
 import { fileURLToPath } from 'node:url';
-import { canonicalJson, createLogger, type Manifest, type NodeReport, version } from '@shoal/common';
+import {
+  canonicalJson,
+  createLogger,
+  type Manifest,
+  type NodeReport,
+  serviceHash,
+  version,
+} from '@shoal/common';
 import type { NodeIdentity } from '../../packages/agent/src/trust/enroll/stored-identity.js';
 import { enrollNodes } from '../shared/enroll-nodes.js';
 import { hostState, type SamplingLink, sendSamples, statusesOf } from './host.js';
@@ -96,6 +103,13 @@ export class Links {
             runningRevision: revision,
             attempt,
             services: statusesOf(manifest),
+            changes: {
+              services: manifest.services.map((one) => ({
+                service: one.name,
+                runningHash: serviceHash(one),
+                state: 'IDLE',
+              })),
+            },
           };
           link.reportChanged();
         },

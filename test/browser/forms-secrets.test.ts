@@ -53,9 +53,9 @@ test("an operator with a scope fills in a service's form", { skip: needs('chromi
   };
   /** The service's new parameters, with the value of each secret in place of its name. */
   const apply = async (service: string) => {
-    const revision = rollouts.head.latest + 1;
+    const revision = rollouts.versions.latest + 1;
     await button(page, /^Apply$/).click();
-    await until('the revision is active', () => rollouts.head.active === revision);
+    await until('the revision is active', () => rollouts.versions.lastSuccess === revision);
     const { params } = parseSpec((await revisions.record(revision)).spec, 'spec').services[service] ?? {};
     return JSON.parse(JSON.stringify(params), (key, name) => (key === 'secret' ? vault.reveal(name) : name));
   };

@@ -224,7 +224,7 @@ await t.test(
     await n1.kill();
     await n1.apply('broken', '--no-wait');
     await restart(t, ['converge/state.json'], () => lose('converge/state.json'));
-    await until('the failure', () => n1.controller?.parts.rollouts.newest?.status === 'failed', {
+    await until('the failure', () => n1.controller?.parts.rollouts.current.at(-1)?.status === 'failed', {
       intervalMs: 200,
     });
     t.match(await n1.traces(), { answers: [200] });

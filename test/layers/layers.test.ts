@@ -50,6 +50,16 @@ t.test("a circle among a folder's files is refused in the agent's converge, even
   t.strictSame(agent && violations(agent, sources), ['new circle in converge: converge/x/a converge/x/b']);
 });
 
+t.test("only the core reads the controller's stored head", async (t) => {
+  const sources = new Map(
+    ['serve/status.ts', 'fleet/rollout/a.ts'].map((path) => [path, 'await revisions.head()']),
+  );
+  const controller = packages.find(({ folder }) => folder === 'packages/controller/src');
+  t.strictSame(controller && violations(controller, sources), [
+    'serve/status.ts must use ServiceVersions, not the stored head',
+  ]);
+});
+
 t.test('an eleventh layer is refused', async (t) => {
   t.strictSame(violations({ folder: '', layers: [...'abcdefghijk'] }, new Map()), [
     '11 layers are more than 10',

@@ -5,6 +5,12 @@ export interface Package {
   readonly layers: readonly string[];
   /** Layers in which not even files may import each other in a circle. */
   readonly acyclic?: readonly string[];
+  /** Code that matches a `pattern` is only allowed in the files and folders `readers`. */
+  readonly reserved?: readonly {
+    readonly pattern: RegExp;
+    readonly readers: readonly string[];
+    readonly instead: string;
+  }[];
   /** Its tests follow the rules too. Elsewhere they can import anything. */
   readonly withTests?: boolean;
 }
@@ -17,7 +23,16 @@ const pkg = (folder: string, layers: string, rest: Partial<Package> = {}): Packa
 
 /** docs/internals/architecture.md says what each layer is for. */
 export const packages: readonly Package[] = [
-  pkg('packages/controller/src', 'serve upkeep recovery changes edge people observe fleet records base'),
+  pkg('packages/controller/src', 'serve upkeep recovery changes edge people observe fleet records base', {
+    reserved: [
+      {
+        // The newest revision that has succeeded can be wrong about any one service.
+        pattern: /keys\.head\b|revisions\.head\(|\bgoodRevision\(|targets\.good\b/,
+        readers: ['fleet/rollout/', 'fleet/nodes/', 'records/', 'recovery/'],
+        instead: 'ServiceVersions, not the stored head',
+      },
+    ],
+  }),
   pkg('packages/agent/src', 'local-api cluster upkeep converge supervise observe membership trust host', {
     acyclic: ['converge'],
   }),

@@ -18,7 +18,7 @@ function place(path: string): { layer: string; folder: string } {
 }
 
 /** What breaks the rules of a package, one sentence each. */
-export function violations({ layers, acyclic = [] }: Package, sources: Sources): string[] {
+export function violations({ layers, acyclic = [], reserved = [] }: Package, sources: Sources): string[] {
   const order = ['.', ...layers];
   const imports = [...sources].flatMap(([from, text]) =>
     [...text.matchAll(relativeImport)]
@@ -36,6 +36,11 @@ export function violations({ layers, acyclic = [] }: Package, sources: Sources):
     ...imports
       .filter(({ from, to }) => order.indexOf(place(to).layer) < order.indexOf(place(from).layer))
       .map(({ from, to }) => `${from} imports ${to} from above`),
+    ...reserved.flatMap(({ pattern, readers, instead }) =>
+      [...sources]
+        .filter(([path, text]) => pattern.test(text) && !readers.some((reader) => path.startsWith(reader)))
+        .map(([path]) => `${path} must use ${instead}`),
+    ),
     ...found.map((circle) => `new circle in ${circle}`),
   ];
 }

@@ -92,7 +92,6 @@ t.test(
       'the same content can be applied again',
     );
     await ended(controller, 3);
-    t.ok(a.received.at(-1)?.offer?.retryFailed);
     t.equal((await parts.revisions.get(1)).status, 'superseded');
     t.equal(parts.nodes.view('b').running?.revision, 3);
   },

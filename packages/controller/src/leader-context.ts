@@ -83,8 +83,8 @@ export async function openLeaderContext(
     revisionsInUse: (service) => revisionsInUse(rollouts, manifests, service),
     places: () => nodes.places(),
     async balancing(traffic) {
-      if (rollouts.head.latest === 0) return undefined;
-      const content = await manifests.content(rollouts.head.latest);
+      if (rollouts.versions.latest === 0) return undefined;
+      const content = await manifests.content(rollouts.versions.latest);
       return balancingOf({ ...content, nodes: nodes.views(), traffic, metrics: [] });
     },
   };

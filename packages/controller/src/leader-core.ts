@@ -184,8 +184,8 @@ export async function openCore(deps: CoreDeps, stops: ShutdownStack): Promise<Co
     store,
     configured: config.apply,
     specified: async () =>
-      rollouts.wanted > 0
-        ? (await manifests.content(rollouts.wanted)).spec.network?.privateAddresses
+      rollouts.versions.wanted > 0
+        ? (await manifests.content(rollouts.versions.wanted)).spec.network?.privateAddresses
         : undefined,
   });
   await defaults.load();
@@ -223,7 +223,7 @@ export async function openCore(deps: CoreDeps, stops: ShutdownStack): Promise<Co
     manifests,
     queue,
     strictness,
-    askBalancers: (service, period) => watcher.atBalancers(rollouts.head.active, service, period),
+    askBalancers: (service, period) => watcher.atBalancers(rollouts.versions.lastSuccess, service, period),
   });
   const watcher: Watcher = new Watcher({
     nodes,
@@ -242,7 +242,7 @@ export async function openCore(deps: CoreDeps, stops: ShutdownStack): Promise<Co
   const taskRuns = new TaskRuns(store);
   await taskRuns.load();
   const turnSince = (name: string, service: string): number => {
-    const rollout = rollouts.ownerOf(service) ?? rollouts.newest;
+    const rollout = rollouts.versions.rolloutOf(service) ?? rollouts.current.at(-1);
     return rollout?.nodes.find(({ node }) => node === name)?.startedAt ?? rollout?.startedAt ?? 0;
   };
   const taskReports = new TaskReports({ taskRuns, nodes, targets, manifests, turnSince, now });
@@ -269,19 +269,22 @@ export async function openCore(deps: CoreDeps, stops: ShutdownStack): Promise<Co
     store,
     builtin: builtinBlueprintsDir(),
     directories: config.blueprints,
-    used: () => usedBlueprints(revisions, manifests),
+    used: () => usedBlueprints(rollouts.versions.latest, manifests),
     checkScope: (name, actor) => scopes.checkBlueprint(name, actor),
     queue,
     now,
   });
   const losses = new LossDetector({
+    rollouts,
     revisions,
     manifests,
     nodes,
     unconfirmed: apply.unconfirmed,
   });
   const secretsInUse = (): Promise<SecretsInUse> => {
-    const inUse = [rollouts.wanted, rollouts.head.active].filter((revision) => revision > 0);
+    const inUse = [rollouts.versions.wanted, ...rollouts.versions.goodRevisions].filter(
+      (revision) => revision > 0,
+    );
     return Promise.all(inUse.map(async (revision) => (await manifests.content(revision)).secrets));
   };
   const creations = new Creations({ vault, secretsInUse, certificateStore, library, scopes, logger });
@@ -315,7 +318,7 @@ export async function openCore(deps: CoreDeps, stops: ShutdownStack): Promise<Co
     releasedHashes: () => library.releasedHashes(),
     isKept: (blueprint) => apply.keepBlueprints && library.isBuiltin(blueprint),
   });
-  const serviceEdits = new ServiceEdits({ taskRuns, revisions, manifests, rollouts, nodes });
+  const serviceEdits = new ServiceEdits({ store, taskRuns, revisions, manifests, rollouts, nodes });
   const planner = new SpecPlanner({
     serviceEdits,
     releases,
@@ -442,7 +445,7 @@ function createEnrollment(
       cluster: { id, name, authority, manifestPublicKeyPem: signingKey.publicKeyPem },
       gossipKeys: () => gossipKeys.current(),
       checkName: (node) =>
-        checkNameFree(node, { nodes: nodes.places(), active: rollouts.head.active }, manifests),
+        checkNameFree(node, { nodes: nodes.places(), active: rollouts.versions.lastSuccess }, manifests),
       stored: (record) => nodes.stored(record),
     },
     { certificateTtlMs: config.certificateTtlMs, now },

@@ -95,7 +95,7 @@ export async function openGrpcServer(
     certificates: parts.certificateDelivery,
     admission: new Admission(linksPerSecond, now, Math.random),
     gossipKeys: () => parts.gossipKeys.current(),
-    latestRevision: () => parts.rollouts.head.latest,
+    latestRevision: () => parts.rollouts.versions.latest,
     gossipSeeds: (authority) => gossipSeeds(parts, authority),
     stopping: stopping.signal,
     siteSeen: (node, site) => void parts.moves.seen(node, site),

@@ -259,3 +259,9 @@ export function watchWords(
 function percent(share: number): string {
   return `${Number((share * 100).toPrecision(3))}%`;
 }
+
+/** `2 of 5`: how many of the nodes that a rollout has to change have succeeded. Those that it leaves as they are don't count. */
+export function nodesDone({ nodes }: Pick<RolloutView, 'nodes'>): string {
+  const changing = nodes.filter(({ batch }) => batch > 0);
+  return `${changing.filter(({ status }) => status === 'succeeded').length} of ${changing.length}`;
+}

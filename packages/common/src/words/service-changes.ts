@@ -8,8 +8,12 @@ export function serviceOfChange({ path }: SpecChange): string | undefined {
 }
 
 /** What a restore of only these services changes. A secret that others use too stays. Default: all services and settings. */
-export function differencesOf({ changes, secrets }: Differences, services?: readonly string[]): Differences {
-  const isMeant = (name = ''): boolean => services?.includes(name) ?? true;
+export function differencesOf(
+  { changes, secrets }: Differences,
+  services?: readonly string[],
+  withSettings = false,
+): Differences {
+  const isMeant = (name = ''): boolean => (withSettings && name === '') || (services?.includes(name) ?? true);
   return {
     changes: changes.filter((change) => isMeant(serviceOfChange(change))),
     secrets: secrets.filter((secret) => secret.services.every((name) => isMeant(name))),

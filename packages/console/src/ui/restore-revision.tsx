@@ -26,12 +26,14 @@ interface RestoreRevisionProps {
   readonly undoes?: number;
   /** Default: the whole spec. */
   readonly services?: readonly string[] | undefined;
+  /** With `services`: the cluster's settings too. Default: false. */
+  readonly settings?: boolean;
   readonly onClose: () => void;
 }
 
 /** Shows what restoring a revision changes, commits it, and opens its rollout. */
 export function RestoreRevision(props: RestoreRevisionProps): JSX.Element {
-  const { revision, newest, undoes, onClose } = props;
+  const { revision, newest, undoes, settings = false, onClose } = props;
   const [services] = useState(props.services);
   // If another revision is committed meanwhile, the changes shown are outdated: the controller reports a
   // conflict.
@@ -58,7 +60,8 @@ export function RestoreRevision(props: RestoreRevisionProps): JSX.Element {
         const input = {
           revision,
           // Other services may change meanwhile.
-          ...(services ? { services, pastMigrations: pastMigrations === true } : { basedOn }),
+          ...(services ? { settings, pastMigrations: pastMigrations === true } : { basedOn }),
+          ...(services?.length ? { services } : {}),
           ...(reason === '' ? {} : { reason }),
           ...(strategy === undefined ? {} : { strategy }),
         };
@@ -85,8 +88,8 @@ export function RestoreRevision(props: RestoreRevisionProps): JSX.Element {
         )}
         {services ? (
           <p>
-            This restores {listed(services, 5)} from revision {revision}. Other services and settings stay as
-            they are.
+            This restores {listed([...services, ...(settings ? ['the cluster’s settings'] : [])], 5)} from
+            revision {revision}. Everything else stays as it is.
           </p>
         ) : (
           <p>

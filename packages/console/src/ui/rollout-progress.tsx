@@ -1,4 +1,5 @@
 import type { RolloutNodeStatus, RolloutView } from '@shoal/common';
+import { nodesDone } from '@shoal/common/words';
 import type { JSX } from 'preact';
 
 const words: readonly (readonly [RolloutNodeStatus, string])[] = [
@@ -17,7 +18,7 @@ export function progressWords({ nodes, queued }: Pick<RolloutView, 'nodes' | 'qu
   if (queued) return 'No node has started';
   const parts = words.flatMap(([status, word]) => {
     const number = nodes.filter((node) => node.status === status).length;
-    if (status === 'succeeded') return [`${number} of ${nodes.length} ${word}`];
+    if (status === 'succeeded') return [`${nodesDone({ nodes })} ${word}`];
     return number === 0 ? [] : [`${number} ${word}`];
   });
   return parts.join(', ');

@@ -1,5 +1,4 @@
 import type { RevisionView } from '@shoal/common';
-import { serviceOfChange } from '@shoal/common/words';
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import { call } from '../data/api/operations.js';
@@ -46,15 +45,8 @@ export function UndoButton({
 
 function UndoDialog({ number, onClose }: { number: number; onClose: () => void }): JSX.Element | null {
   const newest = useStore(cluster, (state) => state.newest?.number);
-  const { data, error } = useQuery(
-    async (signal) => {
-      // The previous number may be a revision that failed. The rollout knows which one ran.
-      const { from, isPartial, services = [] } = await call('rollout.get', { revision: number }, signal);
-      const diff = isPartial ? undefined : await call('revision.diff', { from, to: number }, signal);
-      return { from, services, hasSettings: diff?.changes.some((change) => !serviceOfChange(change)) };
-    },
-    [number],
-  );
+  // The previous number may be a revision that failed. The rollout knows which one ran.
+  const { data, error } = useQuery((signal) => call('rollout.get', { revision: number }, signal), [number]);
   if (error !== undefined || data?.from === 0) {
     return (
       <Dialog title={`Revision ${number} can’t be undone`} onClose={onClose}>
@@ -70,8 +62,8 @@ function UndoDialog({ number, onClose }: { number: number; onClose: () => void }
     );
   }
   if (data === undefined || newest === undefined) return null;
-  // Only the whole spec brings back settings outside of services. It takes nothing else along if nothing has followed.
-  const isWhole = data.services.length === 0 || (data.hasSettings && number === newest);
-  const services = isWhole ? undefined : data.services;
-  return <RestoreRevision revision={data.from} undoes={number} {...{ newest, services, onClose }} />;
+  const { from, services = [], settings = false } = data;
+  // A change of something that no rollout owns, such as `rollout` itself, only comes back with the whole spec.
+  const own = services.length > 0 || settings ? { services, settings } : {};
+  return <RestoreRevision revision={from} undoes={number} {...{ newest, onClose, ...own }} />;
 }

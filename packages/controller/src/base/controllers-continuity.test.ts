@@ -188,5 +188,5 @@ t.test('the next leader continues running, waiting and queued rollouts', { skip 
     names.map((name) => services.find((one) => one.name === name)?.params['body']).join(),
   );
   t.same([...new Set(versions)], ['w1,a2,b1', 'w2,a2,b1', 'w2,a2,b2'], 'one at a time, the oldest first');
-  await until('one target for each node', () => !next.parts.targets.hasExceptions);
+  await until('one target for each node', () => next.parts.targets.revisions().size === 1);
 });

@@ -7,7 +7,6 @@ import {
   withKind,
 } from '@shoal/common';
 import type { Manifests } from '../records/manifests/manifests.js';
-import type { Revisions } from '../records/manifests/revisions.js';
 
 /** A spec with the blueprints that it refers to. */
 export interface SpecWithBlueprints {
@@ -38,10 +37,9 @@ function nameAtVersion({ name, version }: LoadedBlueprint): string {
 
 /** The hash of the blueprint of each service in the newest revision, as the library has it. */
 export async function usedBlueprints(
-  revisions: Revisions,
+  latest: number,
   manifests: Pick<Manifests, 'content'>,
 ): Promise<Readonly<Record<string, string>>> {
-  const { latest } = (await revisions.head()).value;
   if (latest === 0) return {};
   const { spec, blueprints } = await manifests.content(latest);
   return Object.fromEntries(

@@ -51,9 +51,9 @@ export interface CommitsDeps {
   readonly creations: Creations;
   readonly losses: Pick<LossDetector, 'check'>;
   readonly scopes: Pick<Scopes, 'admit' | 'checkOwned'>;
-  readonly revisions: Pick<Revisions, 'head' | 'record' | 'list'>;
+  readonly revisions: Pick<Revisions, 'record' | 'list'>;
   readonly manifests: Pick<Manifests, 'content' | 'parsed' | 'compiled'>;
-  readonly rollouts: Pick<Rollouts, 'wanted' | 'commit'>;
+  readonly rollouts: Pick<Rollouts, 'versions' | 'commit'>;
   readonly keySetStore: Pick<KeySetStore, 'stage'>;
   readonly nodes: NetworkNodes;
   readonly logger: Logger;
@@ -116,9 +116,8 @@ export class Commits {
    * @throws ShoalError `conflict`, `permission_denied` outside the author's scope, `invalid_input` for a count
    */
   async commit(input: Change, spec: Spec, blueprints: BlueprintSet, actor: Author): Promise<ApplyResult> {
-    const { revisions, rollouts, creations, logger, now } = this.#deps;
-    const head = await revisions.head();
-    const { latest, active } = head.value;
+    const { rollouts, creations, logger, now } = this.#deps;
+    const { latest, wanted } = rollouts.versions;
     await this.checkBase(input.basedOn, latest);
     const snapshot = snapshotBlueprints(spec, blueprints);
     const creation = await creations.prepare({ spec, blueprints }, actor.name, input);
@@ -147,6 +146,7 @@ export class Commits {
       ...(sent !== input.spec && { sentHash: contentHash(sent) }),
       ...(uploads.length > 0 && { uploads }),
       basedOn: latest,
+      ...(wanted !== latest && { replaces: wanted }),
       blueprints: snapshot.hashes,
       secrets: versions,
       ...decisions,
@@ -166,7 +166,6 @@ export class Commits {
     const losses = input.confirmed
       ? []
       : await this.#deps.losses.check(decided, actor.name, mayRevert, input.reverts, input.subset?.services);
-    const { wanted } = rollouts;
     const running = wanted === 0 ? undefined : await this.#deps.manifests.content(wanted);
     const removed = removedDatabaseWarnings(running, content);
     const warnings = [
@@ -208,7 +207,7 @@ export class Commits {
       ...(only && { only }),
       ...(input.isCorrection && { isCorrection: input.isCorrection }),
     };
-    const rollout = beginRollout({ revision, from: active, at, policy });
+    const rollout = beginRollout({ revision, from: wanted, at, policy });
     const summary = summarizeRevision(await this.#withSpec(wanted), { ...record, spec });
     const together = typeof input.together === 'function' ? input.together(revision, owned) : input.together;
     const writes = [
@@ -222,7 +221,7 @@ export class Commits {
     const compare = [...created.compare, ...(together?.compare ?? [])];
     this.#deps.manifests.parsed(input.spec, spec);
     this.#deps.manifests.compiled(record, decided);
-    await rollouts.commit(rollout, decided, head, {
+    await rollouts.commit(rollout, decided, {
       writes,
       compare,
       committed: created.committed,
@@ -291,7 +290,7 @@ export class Commits {
    * failed revision can be applied again.
    */
   async #isSame(record: Omit<RevisionRecord, 'summary'>, latest: number): Promise<boolean> {
-    if (latest === 0 || this.#deps.rollouts.wanted !== latest) return false;
+    if (latest === 0 || this.#deps.rollouts.versions.wanted !== latest) return false;
     const newest = await this.#deps.revisions.record(latest);
     const same = Object.entries(record.blueprints).every(([name, hash]) => newest.blueprints[name] === hash);
     const { secrets = {} } = newest;

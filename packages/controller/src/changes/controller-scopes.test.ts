@@ -149,11 +149,7 @@ t.test('a spec is judged by its effect', async (t) => {
       /order of the services on node p1/,
     ],
     [web, ({ services }) => set(services, { db: undefined }), /affects service db$/],
-    [
-      web,
-      ({ services }) => set(services, { constructor: { blueprint: 'web', nodes: ['b1'] } }),
-      /service constructor/,
-    ],
+    [web, ({ services }) => set(services, { other: { blueprint: 'web', nodes: ['b1'] } }), /service other/],
     [web, ({ services }) => set(services.db, { params: { body: 'hello' } }), /service db/],
     [web, (draft) => set(draft, { rollout: { onFailure: 'stop' } }), /rollout settings/],
     [web, (draft) => set(draft, { hostsFile: true }), /etc.hosts on all nodes/],

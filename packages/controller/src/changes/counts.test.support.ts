@@ -7,7 +7,7 @@ import { admin, options } from '../controller.test.support.js';
 import { enroll, FakeAgent } from '../serve/link/fake-agent.test.support.js';
 
 const blueprint = `name: app
-version: 1.0.0
+version: 9.0.0
 description: a service for tests
 parameters:
   port: { type: integer, default: 8080, description: its port }

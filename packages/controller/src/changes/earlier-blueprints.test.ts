@@ -37,7 +37,7 @@ async function release(t: Test, directory: string, version: string, isReleased =
   /** Returns the versions of the services afterwards. */
   async function done(change: Promise<Pick<ApplyResult, 'revision'>>): Promise<unknown[]> {
     await ended(controller, (await change).revision);
-    const { spec, blueprints } = await manifests.content(rollouts.head.active);
+    const { spec, blueprints } = await manifests.content(rollouts.versions.lastSuccess);
     return Object.values(spec.services).map((service) => blueprints.get(service.blueprint)?.version);
   }
   return {

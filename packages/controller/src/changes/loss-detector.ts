@@ -16,6 +16,7 @@ import {
 } from '@shoal/common';
 import type { Nodes } from '../fleet/nodes/nodes.js';
 import { entryOf } from '../fleet/nodes/service-targets.js';
+import type { Rollouts } from '../fleet/rollout/rollouts.js';
 import { asWritten, type Manifests, type RevisionContent } from '../records/manifests/manifests.js';
 import type { RevisionRecord, Revisions } from '../records/manifests/revisions.js';
 import type { SpecWithBlueprints } from './blueprint-changes.js';
@@ -26,7 +27,8 @@ const noneStays =
   ' None of its nodes stays, so the new ones start without their data. To keep it, add them first, then remove the old ones.';
 
 export interface LossDetectorDeps {
-  readonly revisions: Pick<Revisions, 'head' | 'pages' | 'view'>;
+  readonly revisions: Pick<Revisions, 'pages' | 'view'>;
+  readonly rollouts: Pick<Rollouts, 'versions'>;
   readonly manifests: Pick<Manifests, 'content'>;
   readonly nodes: Pick<Nodes, 'places' | 'measured'>;
   /** What happens to a change with losses that nobody confirmed. */
@@ -80,10 +82,9 @@ export class LossDetector {
   }
 
   async #removals({ spec: next, blueprints }: SpecWithBlueprints): Promise<Loss[]> {
-    const { revisions, nodes } = this.#deps;
-    const head = (await revisions.head()).value;
-    const active = await this.#specOf(head.active);
-    const latest = await this.#specOf(head.latest);
+    const { rollouts, nodes } = this.#deps;
+    const { goodContent, latest: newest } = rollouts.versions;
+    const [active, latest] = [goodContent?.spec, await this.#specOf(newest)];
     const places = nodes.places();
     return Object.keys({ ...active?.services, ...latest?.services }).flatMap((name): Loss[] => {
       const [service, had, pending] = [next, active, latest].map((spec) => entryOf(spec?.services, name));

@@ -67,7 +67,7 @@ async function cluster(t: Test, services?: object) {
     await until('the canary waits', () => rollouts.find(revision)?.status === 'awaiting-promotion');
     return revision;
   };
-  const wanted = () => manifests.content(rollouts.wanted);
+  const wanted = () => manifests.content(rollouts.versions.wanted);
   if (services) await begin(services);
   return {
     ...controller.parts,
@@ -297,7 +297,7 @@ t.test("a restore is checked against today's spec, and the watch restores only i
   await c.done(c.set('blog.params.listenPort', 81));
   await t.rejects(c.serviceReleases.restore({ service: 'shop' }, admin), /port 81/i);
   await c.done(c.set('blog.params.listenPort', 92));
-  const undo = { from: 1, revision: 2, services: ['shop'], reason: 'bad', together: { writes: [] } };
+  const undo = { from: 1, revision: 2, units: ['shop'], reason: 'bad', together: { writes: [] } };
   await c.done(c.queue.run(() => c.specChanges.undo(undo)));
   t.has((await c.wanted()).spec.services, { shop: sites.shop, blog: { params: { listenPort: 92 } } });
 });

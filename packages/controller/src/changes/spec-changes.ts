@@ -18,6 +18,7 @@ import { type Actor, byController } from '../base/callers/actor.js';
 import { outsideScope } from '../base/callers/outside-scope.js';
 import type { Transaction } from '../base/store/store.js';
 import type { Rollouts } from '../fleet/rollout/rollouts.js';
+import { owning, unitsOf } from '../fleet/rollout/state.js';
 import type { BlueprintLibrary } from '../records/blueprints/blueprint-library.js';
 import { asWritten, type Manifests } from '../records/manifests/manifests.js';
 import type { Revisions } from '../records/manifests/revisions.js';
@@ -47,7 +48,7 @@ export interface SpecChangesDeps {
   readonly scopes: Pick<Scopes, 'admit' | 'hiddenNames'>;
   readonly revisions: Pick<Revisions, 'record'>;
   readonly manifests: Pick<Manifests, 'content'>;
-  readonly rollouts: Pick<Rollouts, 'head' | 'newest' | 'wanted' | 'ownerOf'>;
+  readonly rollouts: Pick<Rollouts, 'versions'>;
   readonly vault: Pick<Vault, 'value' | 'ageKey'>;
   readonly library: Pick<BlueprintLibrary, 'stage'>;
   /** Commits run here, so that what they checked doesn't change before they are stored. */
@@ -142,23 +143,24 @@ export class SpecChanges {
    */
   async restore(input: OperationInput<'spec.restore'>, actor: Actor): Promise<ApplyResult> {
     const { scopes, serviceEdits, queue } = this.#deps;
-    const { revision, services, pastMigrations, reason, ...options } = input;
+    const { revision, services = [], settings, pastMigrations, reason, ...options } = input;
+    const units = unitsOf({ services, ...(settings && { settings }) });
     const change = { ...options, reason: reason || `restores revision ${revision}` };
     return queue.run(async () => {
-      if (!services) return this.#restore(revision, change, actor, await scopes.hiddenNames(actor));
-      const restored = await serviceEdits.restored(
-        Object.fromEntries(services.map((name) => [name, revision])),
-      );
+      if (units.length === 0) return this.#restore(revision, change, actor, await scopes.hiddenNames(actor));
+      const restored = await serviceEdits.restoredAt(revision, units);
       const checked = await this.checkRestore(restored, revision, actor);
       const known = Object.keys({ ...restored.subset.base.spec.services, ...restored.content.spec.services });
-      const unknown = services.find((name) => !known.includes(name) && !this.#deps.rollouts.ownerOf(name));
+      const unknown = services.find(
+        (name) => !known.includes(name) && !this.#deps.rollouts.versions.rolloutOf(name),
+      );
       if (unknown)
         throw new ShoalError(
           'service-unknown',
           `There is no service "${unknown}"${meantOrKnown(unknown, known)}`,
         );
       if (!pastMigrations) refuseMigrations((await serviceEdits.lastRelease(restored, revision)).migrations);
-      const noted = { restored: revision, services, pastMigrations, accept: undefined };
+      const noted = { restored: revision, services, settings, pastMigrations, accept: undefined };
       return this.commitRestore(
         checked,
         { ...change, audited: { operation: 'spec.restore', input: noted } },
@@ -167,19 +169,17 @@ export class SpecChanges {
     });
   }
 
-  /**
-   * Restores `services` from the revision `from`, because `revision` went bad. Default: the whole spec. Must be called
-   * within the queue.
-   */
+  /** Restores what `revision` owns from the revision `from`, because it went bad. Must be called within the queue. */
   async undo(undo: {
     from: number;
     revision: number;
     reason: string;
-    services?: readonly string[] | undefined;
+    units: readonly string[];
     together: Transaction;
   }): Promise<ApplyResult> {
-    const { from, revision, services, ...change } = undo;
-    const { manifests, rollouts, serviceEdits } = this.#deps;
+    const { from, revision, units, ...change } = undo;
+    const { services } = owning(units);
+    const { manifests, serviceEdits } = this.#deps;
     const { strategy, batch, nodeDeadline } = rolloutSettings(
       (await manifests.content(revision)).spec,
       services,
@@ -192,13 +192,7 @@ export class SpecChanges {
       onFailure: 'stop',
     } as const;
     const options = { ...change, policy, isUndo: true, isUrgent: true, downgrades: 'all' } as const;
-    // Alone, it also takes back what it changed outside of services.
-    if (services === undefined || (rollouts.newest?.revision === revision && !rollouts.newest.isPartial))
-      return this.#restore(from, { ...options, basedOn: revision }, byController);
-    const restored = await serviceEdits.restored(
-      Object.fromEntries(services.map((name) => [name, from])),
-      true,
-    );
+    const restored = await serviceEdits.restored(Object.fromEntries(units.map((name) => [name, from])), true);
     const audited = { operation: 'spec.restore', input: { restored: from, services, accept: undefined } };
     return this.commitRestore(await this.checkRestore(restored, from), { ...options, audited }, byController);
   }
@@ -269,16 +263,15 @@ export class SpecChanges {
   async #restore(
     revision: number,
     options: Omit<Change, 'spec' | 'file'>,
-    actor: Actor | typeof byController,
-    hidden?: HiddenNames,
+    actor: Actor,
+    hidden: HiddenNames | undefined,
   ): Promise<ApplyResult> {
-    const { checker, revisions, manifests, vault } = this.#deps;
-    const { spec: text, file } = await revisions.record(revision);
-    const content = await manifests.content(revision);
+    const { checker, serviceEdits, releases, vault } = this.#deps;
+    const { text, file, content, warnings: unproved } = await serviceEdits.wholeAt(revision);
     checkKept(content.secrets, vault, revision);
     const change: Change = {
       ...options,
-      spec: await checker.withPresentNames(text, revision),
+      spec: text,
       file,
       secrets: content.secrets,
       images: content.images,
@@ -290,7 +283,7 @@ export class SpecChanges {
     };
     const spec = await parseSpecAsync(change.spec, file);
     await checker.checkStored({ ...content, spec }, change, hidden);
-    const warnings = await this.#deps.releases.missingWarnings(content);
+    const warnings = [...unproved, ...(await releases.missingWarnings(content))];
     return withWarnings(await this.#deps.commits.commit(change, spec, content.blueprints, actor), warnings);
   }
 
@@ -316,7 +309,7 @@ export class SpecChanges {
   scale({ name, count, ...options }: OperationInput<'service.scale'>, actor: Actor): Promise<ApplyResult> {
     const { serviceEdits, rollouts, resolver, queue } = this.#deps;
     return queue.run(async () => {
-      const { latest } = rollouts.head;
+      const { latest } = rollouts.versions;
       if (latest === 0) throw new ShoalError('service-unknown', `There is no service "${name}"`);
       const { revision: base, text: before, file, content } = await serviceEdits.snapshot();
       if (resolver.foreign(asWritten(content), actor.scope).has(name))
@@ -324,7 +317,7 @@ export class SpecChanges {
       const text = await withCount({ spec: before, file }, name, count);
       const spec = await parseSpecAsync(text, file);
       const subset =
-        rollouts.wanted === 0
+        rollouts.versions.wanted === 0
           ? undefined
           : { services: withExtenders([name], spec), revision: base, base: content };
       const change: Change = {

@@ -45,7 +45,6 @@ import type { Rollouts } from '../fleet/rollout/rollouts.js';
 import { faultNotices } from '../records/blueprints/known-faults.js';
 import type { CertificateStore } from '../records/certificates/certificate-store.js';
 import { asWritten, type Manifests, type RevisionContent } from '../records/manifests/manifests.js';
-import { activeRevision } from '../records/manifests/revisions.js';
 import type { Vault } from '../records/vault/vault.js';
 import { type OpenedAttachments, withAttached } from './attachments.js';
 import type { SpecWithBlueprints } from './blueprint-changes.js';
@@ -91,7 +90,7 @@ export interface SpecCheckerDeps {
   readonly clusterName: string;
   readonly manifests: Pick<Manifests, 'content'>;
   readonly nodes: Pick<Nodes, 'has' | 'places' | 'addressedPlaces' | 'certificates' | 'facts'>;
-  readonly rollouts: Pick<Rollouts, 'head' | 'wanted'>;
+  readonly rollouts: Pick<Rollouts, 'versions'>;
   readonly vault: Pick<Vault, 'names'>;
   readonly certificateStore: Pick<CertificateStore, 'list' | 'get'>;
   readonly releases: Pick<Releases, 'complete'>;
@@ -178,7 +177,7 @@ export class SpecChecker {
   ): Promise<void> {
     const { manifests, rollouts, releasedHashes } = this.#deps;
     const specsOf = async (service: string): Promise<Spec[]> => {
-      const active = activeRevision(rollouts.head, service);
+      const active = rollouts.versions.goodOf(service);
       return [...running, ...(active === 0 ? [] : [await manifests.content(active)])].map(({ spec }) => spec);
     };
     const problems = await faultyPins(next, { specsOf, released: await releasedHashes() }, document);
@@ -339,23 +338,22 @@ export class SpecChecker {
 
   async #wanted(): Promise<RevisionContent> {
     const { manifests, rollouts } = this.#deps;
-    return rollouts.wanted === 0 ? noContent : manifests.content(rollouts.wanted);
+    return rollouts.versions.wanted === 0 ? noContent : manifests.content(rollouts.versions.wanted);
   }
 
-  /** The running revision, and the one that is being rolled out. */
+  /** The good versions, and the wanted ones. */
   async #running(): Promise<RevisionContent[]> {
-    const { manifests, rollouts } = this.#deps;
-    const revisions = [...new Set([rollouts.head.active, rollouts.wanted])].filter((number) => number > 0);
-    return Promise.all(revisions.map((revision) => manifests.content(revision)));
+    const { goodContent, wanted } = this.#deps.rollouts.versions;
+    return wanted === 0 ? [] : [...new Set([goodContent ?? [], await this.#wanted()].flat())];
   }
 
   async #checkImmutable(
     wanted: Pick<RevisionContent, 'spec' | 'blueprints'>,
     document: YamlDocument,
   ): Promise<void> {
-    const { manifests, rollouts, nodes } = this.#deps;
-    const { active } = rollouts.head;
-    if (active > 0) checkImmutable(wanted, await manifests.content(active), nodes.places(), document);
+    const { rollouts, nodes } = this.#deps;
+    const { goodContent } = rollouts.versions;
+    if (goodContent) checkImmutable(wanted, goodContent, nodes.places(), document);
   }
 
   /** Features used by the running or the newest revision stay allowed. */
@@ -364,9 +362,9 @@ export class SpecChecker {
     document: YamlDocument,
   ): Promise<void> {
     const { license, manifests, rollouts } = this.#deps;
-    const { latest, active } = rollouts.head;
+    const { latest, goodRevisions } = rollouts.versions;
     const used: string[] = [];
-    for (const revision of new Set([latest, active].filter((number) => number > 0))) {
+    for (const revision of new Set([latest, ...goodRevisions].filter((number) => number > 0))) {
       const { spec, blueprints } = await manifests.content(revision);
       used.push(...featuresOf(spec, blueprints));
     }

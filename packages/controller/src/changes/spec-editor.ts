@@ -31,12 +31,12 @@ export async function editSpec(
     readonly scopes: Pick<Scopes, 'hiddenNames'>;
     readonly commits: Pick<Commits, 'checkBase'>;
     readonly revisions: Pick<Revisions, 'record'>;
-    readonly rollouts: Pick<Rollouts, 'head' | 'wanted'>;
+    readonly rollouts: Pick<Rollouts, 'versions'>;
   },
 ): Promise<EditedSpec> {
   const { checker, commits, revisions, rollouts, scopes } = parts;
-  const { latest } = rollouts.head;
-  const wanted = rollouts.wanted || latest;
+  const { latest } = rollouts.versions;
+  const wanted = rollouts.versions.spec;
   const base = editOf ?? wanted;
   await commits.checkBase(basedOn, latest);
   if (edits.some(({ path, value }) => isDeeper(value, maxYamlDepth - path.length)))

@@ -24,14 +24,12 @@ import type { CertificateDelivery } from '../fleet/certificate-delivery/certific
 import { networkWarnings } from '../fleet/network/exposure.js';
 import type { DrainRequests } from '../fleet/nodes/drain-requests.js';
 import type { Nodes } from '../fleet/nodes/nodes.js';
-import { servicesOf } from '../fleet/nodes/observe.js';
 import { primaryChange } from '../fleet/nodes/primaries-last.js';
 import { isHealthy } from '../fleet/nodes/report.js';
 import { desiredManifest, type Targets } from '../fleet/nodes/targets.js';
 import { touchedServices } from '../fleet/rollout/change-summary.js';
 import { planRollout } from '../fleet/rollout/plan-rollout.js';
 import type { Rollouts } from '../fleet/rollout/rollouts.js';
-import type { RolloutState } from '../fleet/rollout/state.js';
 import { revisionSummary } from '../fleet/rollout/view.js';
 import { plannedTasks } from '../fleet/tasks/rollout-tasks.js';
 import type { TaskRuns } from '../fleet/tasks/task-runs.js';
@@ -76,9 +74,9 @@ export interface SpecPlannerDeps {
   readonly losses: Pick<LossDetector, 'of'>;
   readonly revisions: Pick<Revisions, 'record'>;
   readonly manifests: Manifests;
-  readonly targets: Pick<Targets, 'get' | 'exceptionsOf'>;
+  readonly targets: Pick<Targets, 'get' | 'good'>;
   readonly nodes: Nodes;
-  readonly rollouts: Pick<Rollouts, 'head' | 'newest' | 'wanted' | 'current'>;
+  readonly rollouts: Pick<Rollouts, 'versions' | 'current'>;
   readonly creations: Creations;
   readonly scopes: Pick<Scopes, 'admit' | 'checkOwned' | 'hiddenNames'>;
   readonly vault: Pick<Vault, 'ageKey' | 'names'>;
@@ -134,12 +132,12 @@ export class SpecPlanner {
       attached,
     );
     await releases.check({ spec, blueprints, document, subset }, actor, Object.values(input.uploads ?? {}));
-    const { latest } = rollouts.head;
+    const { latest } = rollouts.versions;
     const compared = subset?.revision ?? latest;
     const before = compared === 0 ? undefined : await revisions.record(compared);
     const old = compared === 0 ? undefined : asWritten(await manifests.content(compared));
     // Where the rollout will start from. It differs from the latest revision after a failure.
-    const from = subset?.revision ?? rollouts.wanted;
+    const from = subset?.revision ?? rollouts.versions.wanted;
     const running = from === 0 ? undefined : await manifests.content(from);
     // Throws for unknown nodes.
     for (const name of input.nodes ?? []) nodes.view(name);
@@ -152,11 +150,11 @@ export class SpecPlanner {
     const pins = await this.#deps.resolver.pin(open, actor, creation.attached, isPreview);
     const places = await this.#deps.resolver.place(open);
     const content = withDecisions(open.content, { ...pins, ...places });
-    const { owned, isPartial, ...ownership } = await this.#ownership(content, request, actor);
+    const { owned, ...ownership } = await this.#ownership(content, request, actor);
     const compiler = manifests.compiler(content);
     // With hundreds of services, each of these steps takes tens of milliseconds.
     await setImmediate();
-    const next = this.#nextManifests(compiler, isPartial ? owned : undefined);
+    const next = this.#nextManifests(compiler, owned);
     await setImmediate();
     const planned = await Promise.all(
       next.map((one) => this.#planNode(one, isAsked(one.place.name), creation, content.spec)),
@@ -184,7 +182,12 @@ export class SpecPlanner {
         const measured = nodes.measured(place.name);
         const changed = planned[index]?.services ?? [];
         const services = changed.filter((name) => manifest.services.some((service) => service.name === name));
-        const primary = primaryChange(manifest.services, servicesOf(manifests.at(place, from)), measured);
+        const old = manifests.at(place, from);
+        const primary = primaryChange(
+          manifest.services,
+          ShoalError.is(old) ? [] : (old?.manifest.services ?? []),
+          measured,
+        );
         return {
           place,
           hash,
@@ -210,12 +213,7 @@ export class SpecPlanner {
       .map((place) => ({ ...place, lacksSystemd: nodes.facts(place.name)['supervisor'] === 'process' }));
     return {
       basedOn: latest,
-      against:
-        rollouts.newest === undefined
-          ? 'no revision yet'
-          : compared !== rollouts.newest.revision
-            ? `revision ${compared}`
-            : revisionSummary(rollouts.newest, rollouts.head.active),
+      against: this.#describe(compared),
       blueprints: blueprintChanges(old, { spec, blueprints }),
       changes: [
         ...diffSpecs(old?.spec, spec),
@@ -266,7 +264,7 @@ export class SpecPlanner {
   async removalWarnings(name: string): Promise<readonly string[]> {
     const { nodes, manifests, rollouts } = this.#deps;
     const node = { name, site: nodes.view(name).site };
-    const { latest } = rollouts.head;
+    const { latest } = rollouts.versions;
     return latest === 0
       ? []
       : removalWarnings(asWritten(await manifests.content(latest)).spec, node, nodes.places());
@@ -287,22 +285,22 @@ export class SpecPlanner {
     return words === undefined ? [] : [words];
   }
 
-  /** `isPartial`: nodes may have other services in other versions than the spec, and keep those. */
-  async #ownership(
-    content: RevisionContent,
-    reach: Reach,
-    actor: Actor,
-  ): Promise<Omit<Ownership, 'only'> & { isPartial: boolean }> {
+  /** A revision, with its outcome if it is the newest. */
+  #describe(revision: number): string {
+    const { rollouts, latest, lastSuccess } = this.#deps.rollouts.versions;
+    const newest = rollouts.at(-1);
+    if (newest === undefined) return 'no revision yet';
+    return revision === latest ? revisionSummary(newest, lastSuccess) : `revision ${revision}`;
+  }
+
+  async #ownership(content: RevisionContent, reach: Reach, actor: Actor): Promise<Omit<Ownership, 'only'>> {
     const { resolver, rollouts, scopes } = this.#deps;
     const { subset } = reach;
-    const { owned, only, warnings } = await resolver.ownership(content, actor.scope, reach);
+    const { owned, warnings } = await resolver.ownership(content, actor.scope, reach);
     // A commit during the plan would count as a part of this change.
-    if (subset && subset.revision !== rollouts.wanted)
-      return { owned: subset.services, isPartial: true, warnings };
+    if (subset && subset.revision !== rollouts.versions.wanted) return { owned: subset.services, warnings };
     await scopes.checkOwned(asWritten(content), owned, actor);
-    const isOpen = ({ status, undone, services }: RolloutState): boolean =>
-      status !== 'succeeded' && !undone && services.some((name) => !owned.includes(name));
-    return { owned, warnings, isPartial: only !== undefined || rollouts.current.some(isOpen) };
+    return { owned, warnings };
   }
 
   #upgradeWarnings(planned: readonly PlanNode[]): string[] {
@@ -317,23 +315,20 @@ export class SpecPlanner {
     });
   }
 
-  /** `only`: the services that change. Default: all. */
-  #nextManifests(compiler: SpecCompiler, only: readonly string[] | undefined): NodeChange[] {
+  /** `owned`: the services that change. Nodes keep the others as they are, whatever the spec says about those. */
+  #nextManifests(compiler: SpecCompiler, owned: readonly string[]): NodeChange[] {
     const { nodes } = this.#deps;
     const [old, changed] = [1, 2];
-    const sources = Object.fromEntries((only ?? []).map((name) => [name, changed]));
+    const sources = Object.fromEntries(owned.map((name) => [name, changed]));
     return nodes.places().map((place) => {
       const whole = compiler.compile(place);
       if (ShoalError.is(whole)) throw whole;
       const desired = desiredManifest(place, this.#deps);
       const present = ShoalError.is(desired) ? undefined : desired;
       const runningHash = nodes.measured(place.name)?.runningHash ?? '';
-      if (only === undefined || present === undefined) return { place, present, next: whole, runningHash };
-      const next = mixManifests(
-        (source) => (source === old ? present : whole),
-        old,
-        sources,
-      ) as CompiledManifest;
+      const next = present
+        ? (mixManifests((source) => (source === old ? present : whole), old, sources) as CompiledManifest)
+        : whole;
       const isTouched = touchedServices([[present, next]]).size > 0;
       return { place, present, next, runningHash: isTouched ? runningHash : next.hash };
     });
@@ -359,7 +354,7 @@ export class SpecPlanner {
   /** The node's failure in the newest rollout; empty: none. The newest revision must be prepared. */
   #failedNow(place: NodePlace): { hash: string; failure: FailureView }[] {
     const { manifests, rollouts } = this.#deps;
-    const { newest } = rollouts;
+    const newest = rollouts.current.at(-1);
     const failure = newest?.nodes.find(({ node }) => node === place.name)?.failure;
     if (newest === undefined || failure === undefined || failure === null) return [];
     const offered = manifests.at(place, newest.revision);

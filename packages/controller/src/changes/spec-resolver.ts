@@ -41,7 +41,7 @@ export interface SpecResolverDeps {
   readonly placer: Pick<Placer, 'place'>;
   readonly imagePins: Pick<ImagePins, 'pin'>;
   readonly nodes: Pick<Nodes, 'places' | 'addressedPlaces' | 'facts'>;
-  readonly rollouts: Pick<Rollouts, 'wanted' | 'ownership'> & DowngradeDeps['rollouts'];
+  readonly rollouts: Pick<Rollouts, 'versions' | 'ownership'> & DowngradeDeps['rollouts'];
   readonly manifests: Pick<Manifests, 'content'>;
   readonly disclose: Disclose;
 }
@@ -205,7 +205,11 @@ export class SpecResolver {
     const found = await downgradesIn(content, others, this.#deps);
     if (subset || found.length === 0) return found;
     // A spec asks for them if it only reverts the refused change in the newest revision.
-    const inNewest = await downgradesIn(await manifests.content(rollouts.head.latest), others, this.#deps);
+    const inNewest = await downgradesIn(
+      await manifests.content(rollouts.versions.latest),
+      others,
+      this.#deps,
+    );
     const isRevert = services.every((name) => found.some(({ rollout }) => rollout.services.includes(name)));
     return isRevert ? found.filter((one) => inNewest.some(({ service }) => service === one.service)) : found;
   }
@@ -230,9 +234,10 @@ export class SpecResolver {
 
   /** The dormant services once this spec, with its placement, has replaced the running one. Undefined: none. */
   async dormant(spec: Spec): Promise<DormantServices | undefined> {
-    const { rollouts, manifests, nodes } = this.#deps;
-    if (rollouts.head.active === 0) return undefined;
-    const dormant = dormantServices(await manifests.content(rollouts.head.active), spec, nodes.places());
+    const { rollouts, nodes } = this.#deps;
+    const { goodContent } = rollouts.versions;
+    if (goodContent === undefined) return undefined;
+    const dormant = dormantServices(goodContent, spec, nodes.places());
     return Object.keys(dormant).length === 0 ? undefined : dormant;
   }
 
@@ -252,7 +257,7 @@ export class SpecResolver {
   /** Those of the running revision, or of the one that is being rolled out. */
   async #currentImages(): Promise<RevisionImages> {
     const { rollouts, manifests } = this.#deps;
-    const revision = rollouts.wanted;
+    const revision = rollouts.versions.wanted;
     return (revision === 0 ? undefined : (await manifests.content(revision)).images) ?? {};
   }
 

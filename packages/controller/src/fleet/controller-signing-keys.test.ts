@@ -62,9 +62,9 @@ t.test('a set is stored with its revision, also if only the set is missing', asy
   await keySetStore.remove('login');
   await scene.apply(spec);
   t.match(keySetStore.get('login'), { serial: 1 });
-  const { latest } = rollouts.head;
+  const { latest } = rollouts.versions;
   await scene.apply(spec);
-  t.equal(rollouts.head.latest, latest, 'now nothing is missing');
+  t.equal(rollouts.versions.latest, latest, 'now nothing is missing');
 });
 
 t.test('only nodes that sign get private keys', async (t) => {

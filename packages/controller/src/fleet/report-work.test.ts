@@ -105,7 +105,7 @@ async function workWith(t: Test, size: number): Promise<Record<'repeated' | 'cha
     { parts } as RunningController,
     specOf('one', 'rollout: {strategy: all-at-once, gate: {observe: 0s}}\n'),
   );
-  await until('all run it', () => rollouts.head.active === 1);
+  await until('all run it', () => rollouts.versions.lastSuccess === 1);
   for (const [label, part] of Object.entries({ nodes, store, manifests, targets, rollouts }))
     countCalls(label, part);
   const turns = t.capture(rollouts, 'setTargets', rollouts.setTargets);

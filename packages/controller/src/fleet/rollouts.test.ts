@@ -44,7 +44,7 @@ t.test(
       async () => (await parts.rollouts.get()).status === 'awaiting-promotion',
     );
     t.same(bodies(all), ['two', 'one', 'one']);
-    t.match(a.received.findLast(({ offer }) => offer !== null)?.offer?.gate, {
+    t.match(a.received.findLast(({ offer }) => offer !== null)?.offer?.parts.at(-1)?.gate, {
       observeMs: 3000,
       minRequests: 5,
     });
@@ -65,7 +65,7 @@ t.test(
     t.same(await statuses(controller), ['a undone', 'b failed', 'c untouched']);
     t.same(bodies(all), ['one', 'two', 'one'], 'b undid its change itself');
     t.equal(
-      a.received.findLast(({ offer }) => offer !== null)?.offer?.gate?.observeMs,
+      a.received.findLast(({ offer }) => offer !== null)?.offer?.parts.at(-1)?.gate?.observeMs,
       0,
       "the gate doesn't check an undo",
     );
@@ -78,7 +78,6 @@ t.test(
     await until('the canary has been retried', async () => (await parts.rollouts.get()).status !== 'running');
     await ended(controller, 2);
     t.match(await parts.rollouts.get(), { status: 'succeeded' }, 'it was promoted before');
-    t.ok(b.received.findLast(({ offer }) => offer !== null)?.offer?.retryFailed);
     t.match(parts.nodes.view('b'), { status: 'ok', running: { revision: 2 } });
   },
 );

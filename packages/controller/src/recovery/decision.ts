@@ -9,12 +9,12 @@ import {
 import { keys } from '../base/store/keys.js';
 import type { DrainRequest } from '../fleet/nodes/drain-requests.js';
 import { isSettled, type MeasuredState } from '../fleet/nodes/report.js';
-import { lastAttempt } from '../fleet/nodes/service-targets.js';
+import { revisionsIn } from '../fleet/nodes/service-targets.js';
 import type { Target } from '../fleet/nodes/targets.js';
 import { policyOf } from '../fleet/rollout/policy.js';
-import { beginRollout } from '../fleet/rollout/state.js';
+import { beginRollout, owning } from '../fleet/rollout/state.js';
 import type { Header } from '../fleet/rollout/stored.js';
-import { servicesChangedIn } from '../fleet/rollout/stored-services.js';
+import { changedIn } from '../fleet/rollout/stored-services.js';
 import type { NodeRecord } from '../records/cluster/node-record.js';
 import type { RevisionRecord } from '../records/manifests/revisions.js';
 import { type CheckpointMark, includes, type StateCopy } from './checkpoint.js';
@@ -72,10 +72,9 @@ export async function decide(
   const { local, copy } = situation;
   const merged = copy === undefined ? withReportedDrains(situation) : merge(local, copy);
   const next = merged.snapshot;
-  // The restored spec is rolled out as a whole, which exceptions for single services would override.
-  const isExact =
-    continuesExactly(situation, merged) && (choice === 'adopt' || !copy?.snapshot.hasExceptions);
+  const isExact = continuesExactly(situation, merged);
   setTargets(merged, situation, isExact);
+  const { latest, active } = next.head;
   const record = choice === 'adopt' ? next.wanted : local.wanted;
   for (const rollout of next.under<Header>(keys.rollouts)) {
     if (isRolloutEnded(rollout.status)) continue;
@@ -86,11 +85,9 @@ export async function decide(
       waits: '',
     });
   }
-  if (record === undefined || (choice === 'adopt' && isExact)) {
-    const { latest, active } = next.head;
-    next.set(keys.head, { ...(isExact && copy?.snapshot.head), latest, active });
-    return { next, result: { revision: next.head.latest, rollout: 'none' } };
-  }
+  next.set(keys.head, { ...(isExact && copy?.snapshot.head), latest, active });
+  if (record === undefined || (choice === 'adopt' && isExact))
+    return { next, result: { revision: latest, rollout: 'none' } };
   const revision = unusedNumber(next.head.latest, situation.ahead);
   const rollout = choice === 'apply' ? 'running' : 'paused';
   const reason = `${choice === 'adopt' ? 'continues' : 'restores'} revision ${record.number} after a restore of the controller`;
@@ -156,8 +153,8 @@ function setTargets(
     const there = copy?.snapshot.value<Target>(keys.target(node));
     const report = reports.get(node);
     const attempt = Math.max(
-      lastAttempt(here),
-      lastAttempt(there),
+      here?.attempt ?? 0,
+      there?.attempt ?? 0,
       report?.attempt ?? 0,
       report?.failed?.attempt ?? 0,
     );
@@ -165,16 +162,21 @@ function setTargets(
       report !== undefined && !ahead.has(node)
         ? goodOf(here, local)
         : trusted.get(goodOf(there, copy?.snapshot));
-    if (!isExact) next.set(keys.target(node), { node, revision: 0, good: good ?? 0, attempt });
-    else if (there !== undefined)
-      next.set(keys.target(node), attempt > lastAttempt(there) ? { ...there, attempt } : there);
+    if (!isExact)
+      next.set(keys.target(node), {
+        node,
+        services: {},
+        attempt,
+        restAttempt: attempt,
+        suspended: { good: good ?? 0 },
+      });
+    else if (there !== undefined) next.set(keys.target(node), { ...there, attempt });
   }
 }
 
-/** The revision that the node returns to in a rollback. Its base lacks what partial rollouts have released since. */
+/** The revision that the node returns to in a rollback. */
 function goodOf(target: Target | undefined, side: Snapshot | undefined): number {
-  if (!target?.good) return 0;
-  return side?.head.base === undefined ? target.good : side.head.active;
+  return target === undefined ? 0 : (target.suspended?.good ?? side?.head.active ?? 0);
 }
 
 function unusedNumber(latest: number, ahead: readonly NodeAhead[]): number {
@@ -191,8 +193,23 @@ async function commit(
   const { number: revision, createdAt: at } = record;
   const policy = policyOf((await parseSpecAsync(record.spec, record.file)).rollout);
   const { nodes: _, ...begun } = beginRollout({ revision, from, at, policy });
-  next.set(keys.revision(revision), { ...record, basedOn: next.head.latest });
-  const services = await servicesChangedIn(await next.toStore(), begun);
-  next.set(keys.rollout(revision), { ...begun, services, status, pausedAt: status === 'paused' ? at : null });
-  next.set(keys.head, { latest: revision, active: next.head.active });
+  const { open: _open, ...head } = next.head;
+  const { replaces: _replaces, ...restored } = record;
+  next.set(keys.revision(revision), { ...restored, basedOn: head.latest });
+  // It owns every service that some node may have in another version.
+  const targets = next.under<Target>(keys.targets);
+  const others = new Set([
+    from,
+    head.active,
+    ...Object.values(head.services ?? {}),
+    ...targets.flatMap(revisionsIn),
+  ]);
+  const units = await changedIn(await next.toStore(), [...others], revision);
+  next.set(keys.rollout(revision), {
+    ...begun,
+    ...owning(units),
+    status,
+    pausedAt: status === 'paused' ? at : null,
+  });
+  next.set(keys.head, { ...head, latest: revision });
 }

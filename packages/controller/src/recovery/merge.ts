@@ -70,16 +70,18 @@ function* mergeRevisions(next: Snapshot, copy: Snapshot, numbers: Map<number, nu
     numbers.set(record.number, number);
     const rollout = copy.value<Header>(keys.rollout(record.number));
     const known = next.value<Header>(keys.rollout(number));
-    if (
-      rollout !== undefined &&
-      (rollout.status !== known?.status || rollout.isPartial !== known.isPartial)
-    ) {
+    if (rollout !== undefined && rollout.status !== known?.status) {
       const from = numbers.get(rollout.from) ?? 0;
-      next.set(keys.rollout(number), { ...rollout, revision: number, from, carried: {} });
+      next.set(keys.rollout(number), { ...rollout, revision: number, from });
       yield `Revision ${record.number} by ${record.author} (${rollout.status}): ${record.reason || 'no reason given'}`;
     }
     if (same !== undefined) continue;
-    next.set(keys.revision(number), { ...record, number, basedOn: latest });
+    const { replaces: _, ...own } = record;
+    next.set(keys.revision(number), {
+      ...(number === record.number ? record : own),
+      number,
+      basedOn: latest,
+    });
     latest = number;
   }
   // A rollout from the backup can succeed here while the nodes on which it failed are still offline.

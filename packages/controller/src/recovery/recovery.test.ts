@@ -29,7 +29,7 @@ async function loseThreeRevisions(scene: Scene): Promise<void> {
 
 async function reachCanary(scene: Scene): Promise<void> {
   await scene.parts.specChanges.apply(change(canary), admin);
-  await until('the canary', () => scene.parts.rollouts.newest?.status === 'awaiting-promotion');
+  await until('the canary', () => scene.parts.rollouts.current.at(-1)?.status === 'awaiting-promotion');
 }
 
 t.test(

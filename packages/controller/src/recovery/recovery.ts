@@ -13,6 +13,7 @@ import type { KeyStore } from '../fleet/gossip-keys/key-store.js';
 import type { LicenseKeeper } from '../fleet/license/license-keeper.js';
 import type { DrainRequests } from '../fleet/nodes/drain-requests.js';
 import { type MeasuredState, mergeReport } from '../fleet/nodes/report.js';
+import { revisionsIn } from '../fleet/nodes/service-targets.js';
 import type { Target, Targets } from '../fleet/nodes/targets.js';
 import type { Rollouts } from '../fleet/rollout/rollouts.js';
 import type { Timeline } from '../observe/timeline/timeline.js';
@@ -44,14 +45,14 @@ const allows = [
 
 export interface RecoveryDeps extends CheckpointsDeps {
   readonly manifests: Pick<Manifests, 'prepare' | 'at'>;
-  readonly targets: Pick<Targets, 'hasExceptions' | 'get' | 'load'>;
+  readonly targets: Pick<Targets, 'get' | 'load' | 'revisions'>;
   readonly drains: Pick<DrainRequests, 'load'>;
   readonly vault: Pick<Vault, 'load'>;
   readonly certificateStore: Pick<CertificateStore, 'load'>;
   readonly keySetStore: Pick<KeySetStore, 'load'>;
   readonly keyStore: Pick<KeyStore, 'ring' | 'reload'>;
   readonly license: Pick<LicenseKeeper, 'readAgain'>;
-  readonly rollouts: Pick<Rollouts, 'head' | 'reload'>;
+  readonly rollouts: Pick<Rollouts, 'versions' | 'reload'>;
   readonly library: Pick<BlueprintLibrary, 'reload'>;
   readonly timeline: Pick<Timeline, 'add'>;
 }
@@ -114,11 +115,15 @@ export class Recovery {
   async #reportsAhead(node: string, report: MeasuredState, isMarked: boolean): Promise<boolean> {
     const { nodes, rollouts, targets, keyStore } = this.#deps;
     return reportsAhead(report, {
-      latest: rollouts.head.latest,
+      latest: rollouts.versions.latest,
       target: targets.get(node),
+      lastSuccess: rollouts.versions.lastSuccess,
       stored: nodes.measured(node),
       // A manifest with services from several revisions has the hash of none of them.
-      hash: isMarked || targets.hasExceptions ? undefined : await this.#hashAt(node, report.runningRevision),
+      hash:
+        isMarked || targets.revisions().size > 1
+          ? undefined
+          : await this.#hashAt(node, report.runningRevision),
       gossipKeys: isMarked ? [] : keyStore.ring.keys.map(({ fingerprint }) => fingerprint),
     });
   }
@@ -166,7 +171,7 @@ export class Recovery {
   #add(ahead: NodeAhead): void {
     const { logger, rollouts } = this.#deps;
     if (!this.#ahead.has(ahead.node))
-      logger.error({ node: ahead.node }, noticeText(aheadNotice([ahead], rollouts.head.latest)));
+      logger.error({ node: ahead.node }, noticeText(aheadNotice([ahead], rollouts.versions.latest)));
     this.#ahead.set(ahead.node, ahead);
     this.#updateHold();
   }
@@ -174,7 +179,8 @@ export class Recovery {
   #updateHold(): void {
     const { nodes, rollouts } = this.#deps;
     if (this.#ahead.size === 0) nodes.holds.release(aheadCode);
-    else nodes.holds.set({ notice: aheadNotice([...this.#ahead.values()], rollouts.head.latest), allows });
+    else
+      nodes.holds.set({ notice: aheadNotice([...this.#ahead.values()], rollouts.versions.latest), allows });
   }
 
   /** Asks the nodes for their copies, which can take 10 seconds. */
@@ -227,12 +233,9 @@ export class Recovery {
 
   async #reload(next: Snapshot): Promise<void> {
     const { store, manifests, targets, drains, vault, keyStore, license, nodes, rollouts } = this.#deps;
-    await manifests.prepare(next.head.active);
-    const { base = 0, services = {} } = next.head;
-    const parts = next
-      .under<Target>(keys.targets)
-      .flatMap((one) => [one, ...Object.values(one.services ?? {})]);
-    for (const revision of new Set([base, ...Object.values(services), ...parts.map((one) => one.revision)]))
+    const { active, services = {} } = next.head;
+    const set = next.under<Target>(keys.targets).flatMap(revisionsIn);
+    for (const revision of new Set([active, ...Object.values(services), ...set]))
       await manifests.prepare(revision);
     await Promise.all([
       targets.load(store),

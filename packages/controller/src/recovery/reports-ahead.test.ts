@@ -20,7 +20,13 @@ const changed = { ...stored, runningHash: 'two', runningRevision: 2, attempt: 2 
 function expected(revision: number, attempt: number): ExpectedNodeState {
   return {
     latest: 2,
-    target: { node: 'a', revision, good: 1, attempt },
+    lastSuccess: 1,
+    target: {
+      node: 'a',
+      attempt,
+      restAttempt: 1,
+      services: { web: { revision, good: 1, before: 1, rollout: 2, attempt, undo: revision === 1 } },
+    },
     stored,
     hash: 'two',
     gossipKeys: ['k2'],

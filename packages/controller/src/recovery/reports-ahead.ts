@@ -1,10 +1,10 @@
 import type { MeasuredState } from '../fleet/nodes/report.js';
-import { lastAttempt } from '../fleet/nodes/service-targets.js';
 import type { Target } from '../fleet/nodes/targets.js';
 
 /** What the controller's data says about a node. */
 export interface ExpectedNodeState {
   readonly latest: number;
+  readonly lastSuccess: number;
   readonly target: Target | undefined;
   /** Its last stored report. */
   readonly stored: MeasuredState | null;
@@ -24,14 +24,15 @@ export function reportsAhead(report: MeasuredState, expected: ExpectedNodeState)
 
 function runsUnknown(
   { runningHash, runningRevision, attempt = 0 }: MeasuredState,
-  { latest, target, stored, hash }: ExpectedNodeState,
+  { latest, lastSuccess, target, stored, hash }: ExpectedNodeState,
 ): boolean {
   // A node may still run what it brought from another cluster, or what an earlier version compiled.
   if (runningHash === '' || runningHash === stored?.runningHash) return false;
   if (runningRevision > latest || (hash !== undefined && hash !== runningHash)) return true;
-  if (target === undefined || target.revision === 0) return false;
+  if (target === undefined || target.suspended) return false;
+  const expected = Math.max(lastSuccess, ...Object.values(target.services).map(({ revision }) => revision));
   // A rollout got further than the data says. In a rollback, the target has the higher attempt.
-  return runningRevision > target.revision && target.attempt !== undefined && attempt > lastAttempt(target);
+  return runningRevision > expected && attempt > target.attempt;
 }
 
 function usesUnknownKey(

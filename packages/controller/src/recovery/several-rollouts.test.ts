@@ -52,8 +52,8 @@ t.test(
     const scene = await withCanary(t);
     await restore(scene);
     t.same(await scene.parts.recovery.decide('adopt', admin), { revision: 5, rollout: 'paused' });
-    t.same(scene.parts.rollouts.head, { latest: 5, active: 4 });
-    t.equal(scene.parts.targets.get('b')?.good, 4);
+    t.has(scene.parts.rollouts.versions, { latest: 5, lastSuccess: 4 });
+    t.equal(scene.parts.targets.get('b')?.suspended?.good, 4);
     await scene.delivered();
     t.same(scene.agent('b').offers, []);
     await scene.parts.driver.request({ what: 'resume' }, admin);
@@ -69,7 +69,7 @@ for (const [choice, expected] of [
   t.test(`"${choice}" deals with services that run different revisions`, async (t) => {
     const scene = await withCanary(t);
     await scene.parts.driver.request({ what: 'abort', keep: true }, admin);
-    await until('the corrected spec', () => scene.parts.rollouts.head.active === 5);
+    await until('the corrected spec', () => scene.parts.rollouts.versions.lastSuccess === 5);
     await restore(scene);
     await scene.ended((await scene.parts.recovery.decide(choice, admin)).revision);
     t.same(desired(scene), expected);

@@ -5,6 +5,7 @@ import { MemoryStore } from '../base/store/memory-store.js';
 import type { Store } from '../base/store/store.js';
 import type { KeyRing } from '../fleet/gossip-keys/ring.js';
 import type { DrainRequest } from '../fleet/nodes/drain-requests.js';
+import { revisionsIn } from '../fleet/nodes/service-targets.js';
 import type { Target } from '../fleet/nodes/targets.js';
 import type { Header } from '../fleet/rollout/stored.js';
 import type { StoredCertificate } from '../records/certificates/stored-certificate.js';
@@ -73,11 +74,6 @@ export class Snapshot extends Map<string, unknown> {
   /** The rollouts of `Head.open`. */
   get open(): Header[] {
     return (this.head.open ?? []).flatMap((revision) => this.value<Header>(keys.rollout(revision)) ?? []);
-  }
-
-  /** Whether services have revisions of their own. */
-  get hasExceptions(): boolean {
-    return this.head.base !== undefined || this.under<Target>(keys.targets).some(({ services }) => services);
   }
 
   /** The revision that the cluster should run: the newest that hasn't failed. */
@@ -157,20 +153,13 @@ export async function readSnapshot(
   await addUnder(snapshot, store, keys.targets);
   await addUnder(snapshot, store, keys.acmeRenewals);
   await addUnder(snapshot, store, keys.removedNodes);
-  const { latest, active, base = active, services = {} } = snapshot.head;
+  const { latest, active, services = {} } = snapshot.head;
   const numbers = [
     active,
-    base,
     ...Object.values(services),
     ...snapshot.open.flatMap(({ revision, from }) => [revision, from]),
     ...Array.from({ length: Math.min(recent, latest) }, (_, back) => latest - back),
-    ...snapshot
-      .under<Target>(keys.targets)
-      .flatMap(({ revision, good, services: own = {} }) => [
-        revision,
-        good,
-        ...Object.values(own).flatMap((one) => [one.revision, one.before]),
-      ]),
+    ...snapshot.under<Target>(keys.targets).flatMap(revisionsIn),
   ];
   await add(snapshot, store, [keys.secretsKey, keys.acmeAccounts, ...numbers.flatMap(revisionKeys), ...also]);
   await add(snapshot, store, [

@@ -86,7 +86,7 @@ for (const transport of transports) {
   t.test(`${transport}: a retry after a broken connection commits again only without a key`, async (t) => {
     const controller = await start(t, fixture(t));
     const open = (await createPipeline(t, controller))[transport];
-    const latest = () => controller.parts.rollouts.head.latest;
+    const latest = () => controller.parts.rollouts.versions.latest;
     await apply(controller, specOf('one'));
     await apply(controller, specOf('two'));
     const restoreTwice = async (key?: string) => {

@@ -53,7 +53,7 @@ t.test('a waiting canary only holds up its own restart, and reboots', async (t) 
 });
 
 t.test('a promoted canary waits for work on whole hosts, and then continues by itself', async (t) => {
-  const { controller, maintenance, driver, targets } = await scene(t);
+  const { controller, maintenance, driver, rollouts } = await scene(t);
   maintenance.register({ name: 'upgrade', drains: false });
   await maintenance.start({ kind: 'upgrade', title: 'Upgrade', params: {}, timeoutMs: 60_000 }, admin);
   await t.rejects(driver.request({ what: 'abort' }, admin), /Maintenance is in progress/);
@@ -61,17 +61,16 @@ t.test('a promoted canary waits for work on whole hosts, and then continues by i
     message: /^Queued. Maintenance is in progress/,
   });
   await turn(driver);
-  t.equal(targets.get('b')?.revision, 1);
+  t.equal(rollouts.versions.onNode('b', 'web'), 1);
   t.equal(maintenance.blockingRollout({ kind: 'upgrade', params: {} }), undefined, 'the run can finish');
   await maintenance.abort({ now: true });
   await ended(controller, 2);
-  t.equal(targets.get('b')?.revision, 2);
+  t.equal(rollouts.versions.onNode('b', 'web'), 2);
 });
 
-t.test('the canary of a whole spec can be promoted or undone while another service restarts', async (t) => {
+t.test('the canary of a whole spec can be undone while another service restarts', async (t) => {
   const { controller, driver, rollouts, restart } = await scene(t);
   await restart('api');
-  t.match(await driver.request({ what: 'promote' }, admin), { message: /Restart of api/ });
   await driver.request({ what: 'abort' }, admin);
   await ended(controller, 2);
   t.has(rollouts.find(2), { status: 'aborted', undone: true });
@@ -111,12 +110,9 @@ t.test('the timeline reports the end of a rollout that a later one has passed', 
 });
 
 t.test('a purge waits for the rollouts that could bring its service back', async (t) => {
-  const { controller, servicePurge, driver } = await scene(t);
+  const { controller, servicePurge } = await scene(t);
   await apply(controller, specOf('w2', 'rollout: { strategy: canary }'));
   await awaitsPromotion(controller, 3);
-  await t.rejects(servicePurge.list({ name: 'old', nodes: [] }), /Revision 2 is being rolled out/);
-  await driver.request({ what: 'promote', revision: 2 }, admin);
-  await ended(controller, 2);
   await t.rejects(servicePurge.list({ name: 'api', nodes: [] }), /Revision 3 is being rolled out/);
   await t.resolves(servicePurge.list({ name: 'old', nodes: [] }));
 });
@@ -132,6 +128,6 @@ t.test('a secret stays while a failed release uses it, although the newest spec 
   await awaitsPromotion(controller, 3);
   await ended(controller, (await apply(controller, spec('a2'))).revision);
   await driver.request({ what: 'abort', keep: true }, admin);
-  await until('the corrected spec', () => rollouts.head.active === 5);
+  await until('the corrected spec', () => rollouts.versions.lastSuccess === 5);
   await t.rejects(secrets.remove('key', false, admin), /used by web in revision 3/);
 });

@@ -27,7 +27,7 @@ export async function undoService(
   flags: UndoFlags,
 ): Promise<void> {
   const { to, basedOn, strategy } = flags;
-  const { revision, changes, secrets, migrations } = await client.call('release.plan', {
+  const { revision, changes, secrets, migrations, warnings } = await client.call('release.plan', {
     service,
     ...(to && { revision: to }),
   });
@@ -36,6 +36,7 @@ export async function undoService(
     (paint) =>
       `This restores ${service} from revision ${revision}:\n${changeLines(changes, paint)}${secretLines(secrets, paint)}`,
   );
+  if (revision !== (to ?? revision)) context.note(warningLines(warnings, context.paint).trimEnd());
   if (!flags.yes) {
     if (migrations.length > 0) context.note(warningLines(migrations, context.paint).trimEnd());
     await confirm(`Restore ${service}${migrations.length > 0 ? ' anyway' : ''}?`);

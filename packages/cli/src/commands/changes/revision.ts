@@ -61,6 +61,7 @@ export interface RestoreFlags {
   readonly basedOn?: number;
   readonly detach?: boolean;
   readonly pastMigrations?: boolean;
+  readonly settings?: boolean;
   readonly pauseGit?: boolean;
   readonly strategy?: RolloutStrategy;
 }
@@ -75,7 +76,8 @@ export async function restoreRevision(
 ): Promise<void> {
   const input = {
     revision,
-    ...(services && { services, pastMigrations: flags.pastMigrations === true }),
+    ...(services?.length ? { services, pastMigrations: flags.pastMigrations === true } : {}),
+    ...(services && flags.settings && { settings: true }),
     ...(flags.reason === undefined ? {} : { reason: flags.reason }),
     ...(flags.basedOn === undefined ? {} : { basedOn: flags.basedOn }),
     ...(flags.strategy === undefined ? {} : { strategy: flags.strategy }),
@@ -101,8 +103,9 @@ async function restore(
 ): Promise<void> {
   const revision = positiveInteger(number);
   await context.withClient(async (client) => {
-    if (flags.service && !flags.pauseGit) await refuseIfFollowingGit(client);
-    await restoreRevision(context, client, revision, flags, flags.service);
+    const services = flags.service ?? (flags.settings ? [] : undefined);
+    if (services && !flags.pauseGit) await refuseIfFollowingGit(client);
+    await restoreRevision(context, client, revision, flags, services);
   });
 }
 
@@ -175,5 +178,6 @@ export function addRevisionCommands(program: Command): void {
       'Restore only this service, and leave the others as they are; can be repeated',
       (name: string, names: string[] = []) => [...names, name],
     )
+    .option('--settings', 'Restore only network, offSite and hostsFile, beside the services of --service')
     .action(action(restore));
 }

@@ -7,6 +7,7 @@ import { positiveInteger } from '../../terminal/output/arguments.js';
 import { planText, wouldChange } from '../../terminal/output/plan.js';
 import { planMarkdown } from '../../terminal/output/plan-markdown.js';
 import { strategyOption } from '../../terminal/output/strategy.js';
+import { repairReportedDrift } from '../fleet/drift.js';
 import { awaitEncryption } from '../fleet/follow-network.js';
 import { rolloutTimeoutOption } from '../fleet/follow-rollout.js';
 import { followApplied } from './applied.js';
@@ -110,6 +111,7 @@ export function applySpec(
     const applied = await applyOnce(context, client, change);
     // After an apply that gave up on the tunnel, its repetition must not report success either.
     if (!applied.changed && !flags.detach) await awaitEncryption(context, client);
+    if (!applied.changed && !flags.detach && flags.deployed === undefined) await repairReportedDrift(context);
     await followApplied(context, client, located(applied), flags);
   });
 }

@@ -26,7 +26,13 @@ async function undoLast(context: CommandContext, client: ControllerClient, flags
   while (last.isCorrection) last = await client.call('revision.get', { number: last.basedOn });
   const { number, author } = last;
   // The previous number may be a revision that failed. The rollout knows which one ran.
-  const { from, status, isPartial, services = [] } = await client.call('rollout.get', { revision: number });
+  const {
+    from,
+    status,
+    isPartial,
+    services = [],
+    settings = false,
+  } = await client.call('rollout.get', { revision: number });
   if (status !== 'succeeded') throw notRunning(last);
   if (from === 0)
     throw new ShoalError('undo-impossible', `Nothing ran before revision ${number}`, {
@@ -34,20 +40,20 @@ async function undoLast(context: CommandContext, client: ControllerClient, flags
     });
   // Beside other rollouts, the whole earlier spec would also change their services.
   const only = isPartial || last !== newest ? services : undefined;
-  if (only?.length === 0)
+  if (only?.length === 0 && !settings)
     throw new ShoalError('undo-impossible', `The last change, revision ${number}, changed no service`, {
       hint: 'Name the service to undo (shoal undo SERVICE), or edit the spec and apply it.',
     });
   const diff = await client.call('revision.diff', { from: number, to: from });
-  const { changes, secrets } = differencesOf(diff, only);
-  const what = `${only ? `${only.join(', ')} from ` : ''}revision ${from}`;
+  const { changes, secrets } = differencesOf(diff, only, settings);
+  const what = `${only ? `${[...only, ...(settings ? ["the cluster's settings"] : [])].join(', ')} from ` : ''}revision ${from}`;
   context.progress(
     (paint) =>
       `Undoing revision ${number} by ${printable(author)} restores ${what}:\n${changeLines(changes, paint)}${secretLines(secrets, paint)}`,
   );
   if (flags.yes !== true) await confirm(`Undo revision ${number}?`);
   const reason = `undoes revision ${number}`;
-  await restoreRevision(context, client, from, { reason, basedOn: newest.number, ...flags }, only);
+  await restoreRevision(context, client, from, { reason, basedOn: newest.number, settings, ...flags }, only);
 }
 
 async function undo(context: CommandContext, service: string | undefined, flags: UndoFlags): Promise<void> {

@@ -1,8 +1,8 @@
-import { type DriftView, errorStatus } from '@shoal/common';
+import { type DriftView, errorStatus, ShoalError } from '@shoal/common';
 import type { Command } from 'commander';
 import { action, type CommandContext } from '../../terminal/context.js';
 import { diffText } from '../../terminal/output/changes.js';
-import { ago, localTime, type Palette, printable } from '../../terminal/output/text.js';
+import { ago, localTime, type Palette, printable, warningText } from '../../terminal/output/text.js';
 
 /** A repair may install packages. The controller waits up to ten minutes. */
 const repairTimeoutMs = 620_000;
@@ -58,6 +58,28 @@ async function repair(context: CommandContext, node: string, service: string | u
     repaired.length === 0
       ? `${node}: no drift\n`
       : repaired.map((r) => `${node}: ${r.service}/${r.step} repaired\n`).join(''),
+  );
+}
+
+/**
+ * Repairs all drift that has been reported, one node at a time. Nodes that can't be asked now are skipped.
+ * @throws ShoalError `step_failed` at the first repair that fails, because it may fail on the other nodes too
+ */
+export function repairReportedDrift(context: CommandContext): Promise<void> {
+  return context.withClient(
+    async (client) => {
+      const { drifts } = await client.call('drift.list', {});
+      const places = new Map(drifts.map(({ node, service }) => [`${node} ${service}`, { node, service }]));
+      for (const { node, service } of places.values()) {
+        context.progress(() => `Repairing the drift of ${service} on ${node}\n`);
+        await client.call('drift.repair', { node, service }).catch((thrown: unknown) => {
+          const { code, message } = ShoalError.from(thrown);
+          if (code === 'step_failed') throw thrown;
+          context.note(warningText(`${service} on ${node} wasn't repaired: ${message}`, context.paint));
+        });
+      }
+    },
+    { timeoutMs: repairTimeoutMs },
   );
 }
 

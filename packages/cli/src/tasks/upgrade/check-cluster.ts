@@ -11,7 +11,7 @@ function absent(thrown: unknown): undefined {
 export async function checkCluster(client: ControllerClient): Promise<UpgradeStep[]> {
   const skipped = skippedRelease((await client.call('upgrade.get', {})).controller);
   if (skipped) return [skipped];
-  const [{ blueprints }, newest, { defaults }, { nodes }, { tokens }, alerts, { services }] =
+  const [{ blueprints }, newest, { defaults }, { nodes }, { tokens }, alerts, { services }, { drifts }] =
     await Promise.all([
       client.call('blueprint.list', {}),
       client.call('revision.get', {}).catch(absent),
@@ -20,6 +20,7 @@ export async function checkCluster(client: ControllerClient): Promise<UpgradeSte
       client.call('token.list', {}),
       client.call('setting.get', { name: 'alerts' }),
       client.call('service.list', {}),
+      client.call('drift.list', {}),
     ]);
   const spec = newest ? await parseSpecAsync(newest.spec, `revision ${newest.number}`) : { services: {} };
   const definitions = new Map(Object.entries(spec.services));
@@ -38,6 +39,7 @@ export async function checkCluster(client: ControllerClient): Promise<UpgradeSte
     missingDefaults: defaults.filter(({ state }) => state === 'off'),
     hasPrivateAddresses: nodes.some(({ privateAddress }) => privateAddress !== ''),
     stopped: services.filter(({ members }) => members['stopped']).map(({ name }) => name),
+    drifted: [...new Set(drifts.map(({ service }) => service))],
     hasJoinToken: tokens.some((token) => token.state === 'active' && token.for === undefined),
     hasAlertReceivers: Array.isArray(receivers) && receivers.length > 0,
   });

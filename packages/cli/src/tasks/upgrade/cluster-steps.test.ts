@@ -24,6 +24,7 @@ function stepsOf(services: Record<string, Params>, more: Partial<ClusterFacts> =
     hasJoinToken: false,
     hasAlertReceivers: false,
     stopped: [],
+    drifted: [],
     ...more,
   };
   return clusterSteps(facts).map(({ name, services, stops }) => `${name}${stops ? '!' : ''}: ${services}`);
@@ -110,6 +111,10 @@ t.test('only the defaults that change something in a cluster are listed', (t) =>
   const spec = { services: {}, network: { privateAddresses: false } };
   t.equal(listed({}, { hasPrivateAddresses: true, spec }), '', 'the spec has decided');
   t.end();
+});
+
+t.test('those who have drift are told when it is repaired', async (t) => {
+  t.same(stepsOf({}, { drifted: ['shop'] }), ['drifted-services: shop']);
 });
 
 t.test('those who have stopped a service are told that a release to it is no success', async (t) => {

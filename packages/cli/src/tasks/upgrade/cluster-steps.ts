@@ -25,6 +25,8 @@ export interface ClusterFacts {
   readonly hasAlertReceivers: boolean;
   /** The services that an operator has stopped on a node. */
   readonly stopped: readonly string[];
+  /** The services that were changed by hand on a node. */
+  readonly drifted: readonly string[];
 }
 
 /** The only step for a controller of this version, if it is too old for an upgrade. */
@@ -94,6 +96,12 @@ function stoppedServices({ stopped }: ClusterFacts): UpgradeStep[] {
   return stopped.length === 0 ? [] : [{ name: 'stopped-services', services: stopped, text, stops: false }];
 }
 
+function driftedServices({ drifted }: ClusterFacts): UpgradeStep[] {
+  const text =
+    'Changes by hand are now kept when another service changes, and repaired when an unchanged spec is applied. To keep one, make it in the spec. See them: shoal drift';
+  return drifted.length === 0 ? [] : [{ name: 'drifted-services', services: drifted, text, stops: false }];
+}
+
 /** The steps of an upgrade from the previous release that concern a cluster. Those that stop it come first. */
 export function clusterSteps(facts: ClusterFacts): UpgradeStep[] {
   const defaults = facts.missingDefaults.flatMap((missing) => {
@@ -105,6 +113,7 @@ export function clusterSteps(facts: ClusterFacts): UpgradeStep[] {
     ...(facts.hasJoinToken ? [newHosts] : []),
     ...(facts.hasAlertReceivers ? [moreAlerts] : []),
     ...stoppedServices(facts),
+    ...driftedServices(facts),
     ...updateSteps(facts.builtin),
   ];
   return steps.toSorted((a, b) => Number(b.stops) - Number(a.stops));

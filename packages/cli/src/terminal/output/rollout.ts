@@ -4,6 +4,7 @@ import {
   isRolloutEnded,
   isUnstarted,
   listed,
+  nodesDone,
   notWorking,
   partly,
   type RolloutNodeView,
@@ -36,11 +37,6 @@ function paintNodeStatus(node: RolloutNodeView, paint: Palette): string {
     node.status === 'undone' ? `${partly({ nodes: [node] })}undone` : node.status,
     paint,
   );
-}
-
-/** How many of the affected nodes have succeeded: `2 of 5`. */
-function done({ nodes }: RolloutView): string {
-  return `${nodes.filter(({ status }) => status === 'succeeded').length} of ${nodes.length}`;
 }
 
 /** The failures of a rollout's nodes. */
@@ -91,8 +87,9 @@ function evidenceText({ nodes }: RolloutView, paint: Palette): string {
 }
 
 /** Restoring a whole revision would also undo what other services have released since. */
-export function undoCommand({ from, services = [] }: RolloutView): string {
-  return `shoal revision restore ${from}${services.map((name) => ` --service ${name}`).join('')}`;
+export function undoCommand({ from, services = [], settings }: RolloutView): string {
+  const flags = [...services.map((name) => `--service ${name}`), ...(settings ? ['--settings'] : [])];
+  return ['shoal revision restore', from, ...flags].join(' ');
 }
 
 /** The state of the watch after a rollout, and what to do; empty if there is none. */
@@ -114,7 +111,7 @@ export function rolloutTable(rollouts: readonly RolloutView[], paint: Palette): 
     { heading: 'STATUS', cell: (r) => paintRolloutStatus(rolloutState(r), paint) },
     { heading: 'UNDONE', cell: (r) => (r.undone ? (partly(r).trim() || 'yes') + notWorking(r) : '-') },
     { heading: 'STRATEGY', cell: (r) => r.strategy },
-    { heading: 'NODES', cell: (r) => (r.queued ? '-' : done(r)) },
+    { heading: 'NODES', cell: (r) => (r.queued ? '-' : nodesDone(r)) },
     { heading: 'STARTED', cell: (r) => ago(r.startedAt) },
     { heading: 'TOOK', cell: seconds, right: true },
     { heading: 'SERVICES', cell: ({ services = [] }) => listed(services, 3) || '-' },

@@ -1,4 +1,11 @@
-import { listed, type Notice, type RolloutView, rolloutState, type StatusView } from '@shoal/common';
+import {
+  listed,
+  type Notice,
+  nodesDone,
+  type RolloutView,
+  rolloutState,
+  type StatusView,
+} from '@shoal/common';
 import { printable } from './text.js';
 
 /** `running 7, latest 8`. The running revision's text can have earlier changes that haven't arrived. */
@@ -24,9 +31,8 @@ export function rolloutLines({ rollout, rollouts = [], causes = [] }: StatusView
 }
 
 function headline(rollout: RolloutView): string {
-  const { revision, nodes, services = [] } = rollout;
-  const done = nodes.filter(({ status }) => status === 'succeeded').length;
-  const progress = rollout.queued ? '' : `, ${done} of ${nodes.length} nodes done`;
+  const { revision, services = [] } = rollout;
+  const progress = rollout.queued ? '' : `, ${nodesDone(rollout)} nodes done`;
   const about = services.length === 0 ? '' : ` (${listed(services, 3)})`;
   return `rollout     revision ${revision}: ${rolloutState(rollout)}${progress}${about}`;
 }

@@ -126,6 +126,8 @@ export interface ChangeOperations {
       revision: RevisionNumber;
       /** Only these services. One that the revision lacks is removed. Default: the whole spec. @minItems 1 @maxItems 1000 */
       services?: readonly Name[];
+      /** Restore `network`, `offSite` and `hostsFile`, and leave the services alone that `services` doesn't name. */
+      settings?: boolean;
       /** With `services`: as for `release.restore`. */
       pastMigrations?: boolean;
     };

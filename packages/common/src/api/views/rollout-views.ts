@@ -99,8 +99,10 @@ export type RolloutAction = 'promote' | 'resume' | 'retry' | 'pause' | 'abort' |
 export interface RolloutView {
   readonly revision: Integer;
   readonly from: Integer;
-  /** It ran beside other changes, so `from` and `revision` may also differ in services that it didn't change. */
+  /** Other revisions lie between `from` and it, or have followed it. To undo it, restore only its `services`. */
   readonly isPartial?: boolean;
+  /** It also changes `network`, `offSite` or `hostsFile`. */
+  readonly settings?: boolean;
   readonly status: RolloutStatus;
   readonly strategy: RolloutStrategy;
   /** Number of batches. */

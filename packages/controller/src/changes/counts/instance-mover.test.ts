@@ -9,6 +9,7 @@ import {
 import t from 'tap';
 import { policyOf } from '../../fleet/rollout/policy.js';
 import { beginRollout, type RolloutNode, type RolloutState } from '../../fleet/rollout/state.js';
+import { versionsOf } from '../../fleet/rollout/versions.test.support.js';
 import { type NodePlace, withDecisions } from '../../records/manifests/manifests.js';
 import { specWith } from '../counts.test.support.js';
 import { Placer, type PlacerDeps } from '../placement/placer.js';
@@ -29,8 +30,8 @@ function cluster(services: Readonly<Record<string, string>>, first: Placement) {
     get running() {
       return this.newest && !isRolloutEnded(this.newest.status) ? [this.newest] : [];
     },
-    get wanted() {
-      return this.running[0]?.revision ?? this.head.active;
+    get versions() {
+      return versionsOf(this.head, this.running);
     },
     async read(revision: number) {
       return revision === this.head.latest ? this.newest : undefined;
@@ -44,7 +45,7 @@ function cluster(services: Readonly<Record<string, string>>, first: Placement) {
     const revision = placements.push(placement) - 1;
     rollouts.head = { ...rollouts.head, latest: revision };
     rollouts.newest = {
-      ...beginRollout({ revision, from: rollouts.head.active, at: 0, policy: policyOf() }),
+      ...beginRollout({ revision, from: rollouts.versions.lastSuccess, at: 0, policy: policyOf() }),
       services: Object.keys(placement),
     };
     return revision;
@@ -68,7 +69,7 @@ function cluster(services: Readonly<Record<string, string>>, first: Placement) {
     connection: () => ({}),
     measured: () => ({ services: [] }),
     desiredServices: (node: string) =>
-      Object.entries(placements[rollouts.head.active] ?? {}).flatMap(([name, on]) =>
+      Object.entries(placements[rollouts.versions.lastSuccess] ?? {}).flatMap(([name, on]) =>
         on.includes(node) ? [name] : [],
       ),
   } as unknown as PlacerDeps['nodes'] & InstanceMoverDeps['nodes'];
@@ -112,7 +113,7 @@ function cluster(services: Readonly<Record<string, string>>, first: Placement) {
         waits,
         nodes: parts as RolloutNode[],
       };
-      if (status === 'succeeded') rollouts.head = { ...rollouts.head, active: rollouts.head.latest };
+      if (status === 'succeeded') rollouts.head = { ...rollouts.head, active: rollouts.versions.latest };
     },
   };
 }

@@ -46,7 +46,7 @@ interface PlannedMove extends NextMove {
 export interface InstanceMoverDeps {
   readonly placer: Pick<Placer, 'place' | 'hosts'>;
   readonly specChanges: Pick<SpecChanges, 'move'>;
-  readonly rollouts: Pick<Rollouts, 'head' | 'wanted' | 'running' | 'read' | 'ownership'> & {
+  readonly rollouts: Pick<Rollouts, 'versions' | 'running' | 'read' | 'ownership'> & {
     readonly changes: Pick<Rollouts['changes'], 'leftovers'>;
   };
   readonly manifests: Pick<Manifests, 'content'>;
@@ -101,15 +101,15 @@ export class InstanceMover {
   /** Moves what has to move now. After `start`, it runs every second. */
   async check(): Promise<void> {
     const { rollouts, manifests, queue, isPaused } = this.#deps;
-    const { active } = rollouts.head;
-    if (active === 0 || isPaused() || !hasCounts((await manifests.content(rollouts.wanted)).spec))
+    const { lastSuccess: active } = rollouts.versions;
+    if (active === 0 || isPaused() || !hasCounts((await manifests.content(rollouts.versions.wanted)).spec))
       this.#conditions = [];
     else this.#conditions = await queue.run(async () => (isPaused() ? [] : this.#keepCounts()));
   }
 
   async #keepCounts(): Promise<CountCondition[]> {
     const { rollouts, manifests, placer } = this.#deps;
-    const { wanted, running } = rollouts;
+    const { wanted, running } = rollouts.versions;
     await this.#judge();
     const next = await this.#next(wanted);
     if (next.moves.length === 0 && this.#awaited.size === 0) this.#retries.forgiveNodes();
@@ -142,7 +142,7 @@ export class InstanceMover {
   async #move(revision: number, { placement, moves, only }: PlannedMove): Promise<string | undefined> {
     const { specChanges, rollouts, manifests, logger } = this.#deps;
     if (this.#hasOldNames(await manifests.content(revision), revision))
-      return `Revision ${rollouts.head.latest} didn't succeed, and a move would undo part of it. Retry it, or restore revision ${revision}`;
+      return `Revision ${rollouts.versions.latest} didn't succeed, and a move would undo part of it. Retry it, or restore revision ${revision}`;
     const strategy = nodesThat('stop', moves).some(this.#serves()) ? 'one-by-one' : 'all-at-once';
     try {
       const moved = await specChanges.move({
@@ -167,7 +167,7 @@ export class InstanceMover {
   /** Learns from the rollouts that have ended. */
   async #judge(): Promise<void> {
     const { rollouts } = this.#deps;
-    const { active } = rollouts.head;
+    const { lastSuccess: active } = rollouts.versions;
     const isForeign = active !== this.#active && !this.#awaited.has(active);
     // An operator may have fixed the cause, but a correction of the spec changes no node.
     if (isForeign && !(await rollouts.read(active))?.policy.isCorrection) this.#retries.reset();
@@ -214,7 +214,14 @@ export class InstanceMover {
       ];
     });
     const retries = [...failed].map(([service, names]) => [service, waiting.has(service), ...names]);
-    const key = JSON.stringify([rollouts.head, running, retries, hosts]);
+    const key = JSON.stringify([
+      revision,
+      rollouts.versions.latest,
+      rollouts.versions.goodRevisions,
+      running,
+      retries,
+      hosts,
+    ]);
     if (this.#known?.key !== key) this.#known = { key, next: await this.#plan(revision) };
     return this.#known.next;
   }
@@ -255,7 +262,7 @@ export class InstanceMover {
   /** While a node has no target, as after a recovery, any revision replaces all rollouts. */
   #overlapping(services: readonly string[]): RolloutState[] {
     const { rollouts, nodes, targets } = this.#deps;
-    const replacesAll = nodes.places().some(({ name }) => targets.get(name)?.revision === 0);
+    const replacesAll = nodes.places().some(({ name }) => targets.get(name)?.suspended);
     return rollouts.running.filter((one) => replacesAll || sharedServices({ services }, one).length > 0);
   }
 

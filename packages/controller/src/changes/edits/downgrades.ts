@@ -5,7 +5,7 @@ import { tasksIn } from '../../fleet/tasks/rollout-tasks.js';
 import type { Manifests, RevisionContent } from '../../records/manifests/manifests.js';
 
 export interface DowngradeDeps {
-  readonly rollouts: Pick<Rollouts, 'head' | 'ownerOf' | 'activeOf' | 'read'> & {
+  readonly rollouts: Pick<Rollouts, 'versions' | 'read'> & {
     readonly changes: Pick<Rollouts['changes'], 'leftovers'>;
   };
   readonly manifests: Pick<Manifests, 'content'>;
@@ -32,10 +32,11 @@ export async function downgradesIn(
     for (const migrated of [service, ...(definition.extends ? [definition.extends] : [])]) {
       const versionIn = (content: RevisionContent) =>
         tasksIn(content).find((task) => task.service === migrated && task.version)?.version;
-      const active = rollouts.activeOf(migrated);
+      const active = rollouts.versions.goodOf(migrated);
       const old = active === 0 ? undefined : versionIn(await manifests.content(active));
       if (versionIn(next) !== old) continue;
-      const rollout = rollouts.ownerOf(migrated) ?? (old ? await formerOwner(rollouts, migrated) : undefined);
+      const rollout =
+        rollouts.versions.rolloutOf(migrated) ?? (old ? await formerOwner(rollouts, migrated) : undefined);
       if (rollout?.migrated?.includes(migrated) && rollout.status !== 'succeeded')
         found.push({ service, migrated, rollout });
     }
@@ -49,7 +50,7 @@ async function formerOwner(
   service: string,
 ): Promise<RolloutState | undefined> {
   if (!(await rollouts.changes.leftovers()).includes(service)) return undefined;
-  for (let revision = rollouts.head.latest; revision > rollouts.activeOf(service); revision -= 1) {
+  for (let revision = rollouts.versions.latest; revision > 0; revision -= 1) {
     const state = await rollouts.read(revision);
     if (state?.services.includes(service) && !state.queued) return state;
   }

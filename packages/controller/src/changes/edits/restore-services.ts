@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from 'node:util';
 import {
   type BlueprintSet,
   loadYaml,
@@ -9,6 +10,7 @@ import {
   withEdits,
 } from '@shoal/common';
 import { servicesBySecret } from '../../records/manifests/changed-secrets.js';
+import { settingsKeys, settingsUnit } from '../../records/manifests/cluster-settings.js';
 import type { RevisionContent } from '../../records/manifests/manifests.js';
 import { copyEdit } from './merge-edit.js';
 import { keepBlueprints, keepImages, keepSecrets, type Subset, withExtenders } from './subset.js';
@@ -33,14 +35,21 @@ export interface RestoredSpec {
   readonly warnings: readonly string[];
 }
 
+/** By service, or `settingsUnit`. */
 type Sources = ReadonlyMap<string, Snapshot>;
+
+const servicesIn = (sources: Sources): string[] =>
+  [...sources.keys()].filter((name) => name !== settingsUnit);
 
 /** The edits that give a spec these services as their snapshots have them. */
 export async function restoreEdits(spec: Spec, sources: Sources): Promise<ValueEdit[]> {
   const edits: ValueEdit[] = [];
   for (const source of new Set(sources.values())) {
-    const { services, signingKeys = {} } = (await parseSpecYaml(source.text, source.file)).value as Spec;
-    for (const name of [...sources.keys()].filter((one) => sources.get(one) === source)) {
+    const written = (await parseSpecYaml(source.text, source.file)).value as Spec;
+    const { services, signingKeys = {} } = written;
+    if (sources.get(settingsUnit) === source)
+      edits.push(...settingsKeys.map((key) => copyEdit([], key, written)));
+    for (const name of servicesIn(sources).filter((one) => sources.get(one) === source)) {
       const uses = (key: string) => JSON.stringify(services[name])?.includes(`"signingKey":"${key}"`);
       const keys = Object.keys(signingKeys).filter((key) => uses(key) && !spec.signingKeys?.[key]);
       const affected = Object.hasOwn(services, name) ? [name] : withExtenders([name], spec);
@@ -95,9 +104,14 @@ export async function restoreServices(
   idle: readonly string[] = [],
 ): Promise<RestoredSpec> {
   const { revision, file, content: base } = current;
-  const { text, isRewritten } = await forceEdits(current.text, file, await restoreEdits(base.spec, sources));
+  const edited = await forceEdits(current.text, file, await restoreEdits(base.spec, sources));
+  // If nothing else has changed since, the spec gets its old text back, so that its author's file matches it again.
+  const [source] = sources.values();
+  const isAsBefore =
+    source && isDeepStrictEqual(edited.value, (await parseSpecYaml(source.text, file)).value);
+  const { text, isRewritten } = isAsBefore ? { text: source.text, isRewritten: false } : edited;
   const spec = await parseSpecAsync(text, file);
-  const subset = { services: withExtenders([...sources.keys()], spec), revision, base };
+  const subset = { services: withExtenders(servicesIn(sources), spec), revision, base };
   const free = { ...subset, services: [...subset.services, ...idle] };
   const old = versionsIn(sources);
   const blueprints = keepBlueprints(free, {

@@ -12,6 +12,7 @@ import type { Nodes } from '../../fleet/nodes/nodes.js';
 import type { Rollouts } from '../../fleet/rollout/rollouts.js';
 import type { TaskRuns } from '../../fleet/tasks/task-runs.js';
 import type { Manifests, RevisionContent } from '../../records/manifests/manifests.js';
+import type { ServiceRevisions } from '../../records/manifests/mixed-manifests.js';
 import type { Revisions } from '../../records/manifests/revisions.js';
 import { noContent } from '../scopes/spec-effect.js';
 import { leftRelease } from './left-release.js';
@@ -19,11 +20,12 @@ import { mergeEdit } from './merge-edit.js';
 import { passedMigrations } from './passed-migrations.js';
 import { type RestoredSpec, restoreEdits, restoreServices, type Snapshot } from './restore-services.js';
 import { type Subset, withExtenders } from './subset.js';
+import { asItRan, type UnprovedDeps } from './unproved-changes.js';
 
-export interface ServiceEditsDeps {
+export interface ServiceEditsDeps extends UnprovedDeps {
   readonly revisions: Pick<Revisions, 'record'>;
   readonly manifests: Pick<Manifests, 'content'>;
-  readonly rollouts: Pick<Rollouts, 'head' | 'wanted' | 'ownerOf'>;
+  readonly rollouts: Pick<Rollouts, 'versions' | 'changes'>;
   readonly taskRuns: Pick<TaskRuns, 'all'>;
   readonly nodes: Pick<Nodes, 'places'>;
 }
@@ -72,8 +74,7 @@ export class ServiceEdits {
 
   /** The revision that edits start from; 0: there is none. */
   get base(): number {
-    const { rollouts } = this.#deps;
-    return rollouts.wanted || rollouts.head.latest;
+    return this.#deps.rollouts.versions.spec;
   }
 
   /** @throws ShoalError `not_found` */
@@ -98,7 +99,8 @@ export class ServiceEdits {
   /** @throws ShoalError like `mergeEdit` */
   async merge(request: EditRequest, withOwn: WithOwnBlueprints): Promise<MergedEdit> {
     const { spec, file, editOf, uploads = {}, renews = [], selection } = request;
-    if (selection && this.#deps.rollouts.wanted > 0) return this.#select(request, selection, withOwn);
+    if (selection && this.#deps.rollouts.versions.wanted > 0)
+      return this.#select(request, selection, withOwn);
     const deployed = [...Object.keys(uploads), ...renews];
     if (editOf === undefined && deployed.length === 0) return { spec };
     const { revision, text: current, content: base } = await this.snapshot();
@@ -107,7 +109,7 @@ export class ServiceEdits {
     const original = editOf === undefined ? spec : (await this.snapshot(editOf)).text;
     const { text, services } = await mergeEdit({ original, edited: spec, current }, file);
     // If nothing has succeeded yet, nothing can be kept.
-    if (this.#deps.rollouts.wanted === 0) return { spec: text };
+    if (this.#deps.rollouts.versions.wanted === 0) return { spec: text };
     return {
       spec: text,
       subset: { services: withExtenders([...services, ...deployed], base.spec), revision, base },
@@ -134,9 +136,33 @@ export class ServiceEdits {
     return { spec, subset, edits: await restoreEdits(await parseSpecAsync(spec, file), sources) };
   }
 
-  /** The current spec with these services from these revisions: see `restoreServices`. */
-  async restored(services: Readonly<Record<string, number>>, ignoresIdle = false): Promise<RestoredSpec> {
-    const current = await this.snapshot();
+  /** The current spec with these services as they ran at a revision: see `asItRan`. `sources`: where they come from. */
+  async restoredAt(
+    revision: number,
+    units: readonly string[],
+  ): Promise<RestoredSpec & { sources: ServiceRevisions }> {
+    const { replaced, warnings } = await asItRan(revision, units, this.#deps);
+    const sources = { ...Object.fromEntries(units.map((name) => [name, revision])), ...replaced };
+    const restored = await this.restored(sources);
+    return { ...restored, sources, warnings: [...warnings, ...restored.warnings] };
+  }
+
+  /** A whole revision as it ran. */
+  async wholeAt(revision: number): Promise<Pick<RestoredSpec, 'text' | 'file' | 'content' | 'warnings'>> {
+    const snapshot = await this.snapshot(revision);
+    const { replaced, warnings } = await asItRan(revision, undefined, this.#deps);
+    const whole =
+      Object.keys(replaced).length === 0 ? snapshot : await this.restored(replaced, true, revision);
+    return { ...whole, warnings };
+  }
+
+  /** The spec of `base` with these services from these revisions: see `restoreServices`. */
+  async restored(
+    services: ServiceRevisions,
+    ignoresIdle = false,
+    base: number = this.base,
+  ): Promise<RestoredSpec> {
+    const current = await this.snapshot(base);
     const sources = new Map<string, Snapshot>();
     for (const revision of new Set(Object.values(services))) {
       const source = await this.snapshot(revision);
@@ -156,7 +182,7 @@ export class ServiceEdits {
   ): Promise<{ current: RevisionContent; migrations: string[] }> {
     const { rollouts, revisions, taskRuns } = this.#deps;
     const failed = subset.services.flatMap((name) => {
-      const last = rollouts.ownerOf(name);
+      const last = rollouts.versions.rolloutOf(name);
       const left =
         last?.status !== 'succeeded' && last?.migrated?.length ? last : leftRelease(rollouts, name);
       return left ? [[name, left.revision]] : [];

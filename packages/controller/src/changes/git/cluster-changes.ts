@@ -80,6 +80,6 @@ async function outcomeOf(store: Store, revision: number, known: Outcome): Promis
 async function successorOf(store: Store, replaced: Header): Promise<Header | undefined> {
   for (let revision = replaced.revision + 1; ; revision += 1) {
     const next = (await getJson<Header>(store, keys.rollout(revision)))?.value;
-    if (!next?.isPartial || covers(next, { ...replaced, nodes: [] })) return next;
+    if (next === undefined || covers(next, replaced)) return next;
   }
 }

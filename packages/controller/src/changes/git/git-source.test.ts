@@ -28,7 +28,7 @@ import { GitSource } from './git-source.js';
 const skip = needs('git');
 const api = (body: string) => `  api: {blueprint: api, nodes: all, params: {body: ${body}}}\n`;
 const spec = (body: string, more = '') => ({ 'cluster.yaml': specOf(body, more) });
-const latest = ({ parts }: RunningController) => parts.rollouts.head.latest;
+const latest = ({ parts }: RunningController) => parts.rollouts.versions.latest;
 const auditOf = async ({ parts }: RunningController) =>
   JSON.stringify(await createAuditLog(parts.store).list(100));
 
@@ -166,11 +166,11 @@ t.test("a commit that the watch undoes isn't applied again, and doesn't pause", 
   await settled(controller);
   const { queue, rollouts, specChanges } = controller.parts;
   await queue.run(async () => {
-    const state = rollouts.newest;
+    const state = rollouts.current.at(-1);
     if (state === undefined) throw new Error('no rollout');
     const watch = { status: 'restored', until: 0, service: 'web', text: 'web on n1: errors' } as const;
     const together = { writes: rolloutWrites(state, { ...state, watch }) };
-    await specChanges.undo({ from: 1, revision: 2, reason: 'bad', together });
+    await specChanges.undo({ from: 1, revision: 2, units: ['web'], reason: 'bad', together });
   });
   const waiting = { reason: 'failed', text: 'Revision 2 was undone: web on n1: errors' };
   t.match(await settled(controller), { waiting, paused: null, running: { revision: 1 } });

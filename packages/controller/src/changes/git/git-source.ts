@@ -229,7 +229,7 @@ export class GitSource {
     const base = progress.attempts.findLast(({ outcome }) => outcome.status !== 'failed');
     const edits = editsBetween(
       await specOf(base && (await this.#corrected(base.revision))),
-      await specOf(rollouts.wanted),
+      await specOf(rollouts.versions.wanted),
     );
     return {
       head,
@@ -292,7 +292,7 @@ export class GitSource {
       const restoredAt = (await getJson<RestoredMark>(store, keys.restored))?.value.at ?? 0;
       await this.#update(
         async (source) => {
-          const progress = source?.progress ?? beginProgress(rollouts.head.latest, restoredAt);
+          const progress = source?.progress ?? beginProgress(rollouts.versions.latest, restoredAt);
           return {
             settings,
             progress: { ...progress, waiting: null, ...(isMoved && { base: null, permit: null }) },

@@ -67,7 +67,7 @@ t.test(
   async (t) => {
     const { controller, driver, rollouts, push, running } = await withCanary(t);
     await driver.request({ what: 'abort' }, admin);
-    await until('the corrected spec', () => rollouts.head.latest === 4);
+    await until('the corrected spec', () => rollouts.versions.latest === 4);
     t.match(await settled(controller), {
       paused: null,
       running: { revision: 1 },

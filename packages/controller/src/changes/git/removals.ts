@@ -8,7 +8,7 @@ import type { Removal } from './decide.js';
 /** What tells whether a service has data. */
 export interface RemovalSources {
   readonly manifests: Pick<Manifests, 'content' | 'at'>;
-  readonly rollouts: Pick<Rollouts, 'head' | 'activeOf'>;
+  readonly rollouts: Pick<Rollouts, 'versions'>;
   readonly nodes: Pick<Nodes, 'places'>;
 }
 
@@ -21,7 +21,7 @@ export async function removalsOf(
   const replaced = plan.blueprints.filter(({ before, after }) => nameOf(before) !== nameOf(after));
   const names = new Set([...(plan.losses ?? []), ...replaced].flatMap(({ service }) => service ?? []));
   const withData = new Set<string>();
-  const revisions = [rollouts.head.latest, ...[...names].map((name) => rollouts.activeOf(name))];
+  const revisions = [rollouts.versions.latest, ...[...names].map((name) => rollouts.versions.goodOf(name))];
   for (const revision of new Set(revisions.filter(Boolean))) {
     const { spec } = await manifests.content(revision);
     for (const [name, service] of Object.entries(spec.services).filter(([one]) => names.has(one))) {

@@ -4,7 +4,7 @@ import type { Actor } from '../../base/callers/actor.js';
 import { putJson, type Stored } from '../../base/store/json.js';
 import type { Transaction } from '../../base/store/store.js';
 import type { Rollouts } from '../../fleet/rollout/rollouts.js';
-import { type RolloutSet, wantedAmong } from '../../fleet/rollout/service-changes.js';
+import type { ServiceVersions } from '../../fleet/rollout/service-versions.js';
 import { auditWrite } from '../../records/audit/audit.js';
 import { asWritten } from '../../records/manifests/manifests.js';
 import { changedKeys } from '../edits/merge-edit.js';
@@ -21,7 +21,7 @@ import { type CommitSelection, selectAll, selectServices } from './selection.js'
 import { gitSourceKey, type Settings, type Source } from './source.js';
 
 export interface TakeDeps extends ClusterChangesDeps, RemovalSources {
-  readonly rollouts: Pick<Rollouts, 'head' | 'current' | 'wanted' | 'activeOf'>;
+  readonly rollouts: Pick<Rollouts, 'versions' | 'current'>;
   readonly planner: Pick<SpecPlanner, 'plan'>;
   readonly specChanges: Pick<SpecChanges, 'apply'>;
   /** Nothing may be changed now. */
@@ -31,7 +31,7 @@ export interface TakeDeps extends ClusterChangesDeps, RemovalSources {
 }
 
 /** `seen`: the rollouts that the facts come from. */
-type Situation = Facts & { readonly seen: RolloutSet; readonly selection: CommitSelection };
+type Situation = Facts & { readonly seen: ServiceVersions; readonly selection: CommitSelection };
 
 /** Stops a commit that leaves failed changes out, and then changes no service. */
 class NothingElse extends Error {}
@@ -76,7 +76,7 @@ export async function takeCommit(
   const { store, logger, now } = deps;
   const { settings, progress: old } = source.value;
   // Read first: if a rollout has ended, the progress then has its outcome.
-  const seen = { head: deps.rollouts.head, current: deps.rollouts.current };
+  const seen = deps.rollouts.versions;
   let progress = await caughtUp(deps, old);
   if (head !== undefined) {
     const next = await act(deps, source, await situationOf(deps, { settings, progress }, head, seen), head);
@@ -109,14 +109,14 @@ async function situationOf(
   deps: TakeDeps,
   { settings, progress }: Source,
   candidate: Head,
-  seen: RolloutSet,
+  seen: ServiceVersions,
 ): Promise<Situation> {
   const { content } = candidate;
   const known = { progress, candidate, role: settings.rights.role, seen };
   if ('reason' in content) return { ...known, rollingOut: undefined, selection: selectAll([]) };
-  const edited = changedKeys(await hashesAt(deps, wantedAmong(seen), content), content.services);
+  const edited = changedKeys(await hashesAt(deps, seen.wanted, content), content.services);
   // Until something has succeeded, there is no release to keep instead of a failed one.
-  const selection = seen.head.active === 0 ? selectAll(edited) : selectServices(progress, content, edited);
+  const selection = seen.lastSuccess === 0 ? selectAll(edited) : selectServices(progress, content, edited);
   const changed = edited.filter((name) => !selection.held.includes(name));
   const skipped = selection.services.length > 0 ? selection.skipped : [];
   return { ...known, rollingOut: revisionInTheWay(seen, changed), skipped, selection };
@@ -205,7 +205,7 @@ async function planAndApply(
   const decision = decide({ ...facts, removals: await removalsOf(plan, deps) });
   if (typeof decision === 'object') return decision;
   if (isPaused()) return { reason: 'busy', text: 'The controller makes no changes at the moment' };
-  const before = await hashesAt(deps, rollouts.head.active, content);
+  const before = await hashesAt(deps, rollouts.versions.lastSuccess, content);
   const after = (revision: number, owned: readonly string[] = []): Progress => {
     if (held.length > 0 && owned.length + selection.services.length === 0) throw new NothingElse();
     const keeps = [...new Set([...keptRevisions(progress, facts.seen, owned), ...skipped])];

@@ -53,13 +53,13 @@ t.test('the list shows who needs each archive', async (t) => {
   const { images } = await listArchives({
     archives: archivesOf(t, old, arm, newer),
     revisions: {
-      head: async () => ({ value: { latest: 5, active: 4 } }),
       record: async (number) => ({
         number,
         images: { web: { app: { digest: '', archives: [number === 5 ? newer : old] } } },
       }),
     },
-    targets: { revisions: () => new Set([0, 3, 5]) },
+    rollouts: { current: [{ revision: 5 }] },
+    targets: { revisions: () => new Set([3, 4, 5]) },
   });
   t.same(
     images.map(({ current, usedBy, revisions }) => [current, usedBy, revisions]),

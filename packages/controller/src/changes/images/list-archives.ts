@@ -1,6 +1,5 @@
 import { hostname } from 'node:os';
 import { isCurrentImage, type OperationOutput, type PinnedImages } from '@shoal/common';
-import type { Head } from '../../records/manifests/revisions.js';
 import type { ImageArchives } from './archives.js';
 
 interface Pinning {
@@ -12,7 +11,8 @@ interface Pinning {
 /** What the list is made from. */
 export interface ArchiveSources {
   readonly archives: Pick<ImageArchives, 'all'>;
-  readonly revisions: { head(): Promise<{ readonly value: Head }>; record(number: number): Promise<Pinning> };
+  readonly revisions: { record(number: number): Promise<Pinning> };
+  readonly rollouts: { readonly current: readonly { readonly revision: number }[] };
   /** The revisions that nodes should run. */
   readonly targets: { revisions(): ReadonlySet<number> };
 }
@@ -21,12 +21,10 @@ export interface ArchiveSources {
 export async function listArchives({
   archives,
   revisions,
+  rollouts,
   targets,
 }: ArchiveSources): Promise<OperationOutput<'image.list'>> {
-  const { latest, active, open = [] } = (await revisions.head()).value;
-  const numbers = [...new Set([latest, active, ...open, ...targets.revisions()])].filter(
-    (number) => number > 0,
-  );
+  const numbers = [...new Set([...rollouts.current.map(({ revision }) => revision), ...targets.revisions()])];
   const records = await Promise.all(numbers.sort((a, b) => a - b).map((number) => revisions.record(number)));
   const all = await archives.all();
   return {
@@ -37,7 +35,7 @@ export async function listArchives({
         ...one,
         current: isCurrentImage(one, all),
         usedBy: using.flatMap((record) =>
-          record.number === latest ? servicesUsing(one.sha256, record) : [],
+          record.number === rollouts.current.at(-1)?.revision ? servicesUsing(one.sha256, record) : [],
         ),
         revisions: using.map(({ number }) => number),
       };

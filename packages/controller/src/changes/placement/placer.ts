@@ -31,7 +31,7 @@ export interface PlacerDeps {
   >;
   readonly drains: Pick<DrainRequests, 'get'>;
   readonly absences: Pick<AbsenceTracker, 'of'>;
-  readonly rollouts: Pick<Rollouts, 'wanted' | 'running'>;
+  readonly rollouts: Pick<Rollouts, 'versions' | 'running'>;
   readonly manifests: Pick<Manifests, 'content'>;
 }
 
@@ -148,7 +148,7 @@ export class Placer {
     versionOf: (service: ServiceSpec) => string | undefined;
   }> {
     const { rollouts, manifests, nodes } = this.#deps;
-    const revision = rollouts.wanted;
+    const revision = rollouts.versions.wanted;
     if (revision === 0) return { before: new Map(), coming: new Map(), versionOf: () => undefined };
     const { spec, written = spec, placement = {}, blueprints } = await manifests.content(revision);
     const renamed = renamedSince(nodes.places(), revision);

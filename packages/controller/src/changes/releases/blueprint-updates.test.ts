@@ -42,7 +42,7 @@ function scene(controller: RunningController) {
     update: (services?: string[], actor = admin) =>
       done(blueprintUpdater.update({ ...(services && { services }) }, actor, signal)),
     async versions() {
-      const { spec, blueprints } = await manifests.content(rollouts.head.active);
+      const { spec, blueprints } = await manifests.content(rollouts.versions.lastSuccess);
       return Object.values(spec.services).map((service) => blueprints.get(service.blueprint)?.version);
     },
     text: async () => (await revisions.get()).spec,

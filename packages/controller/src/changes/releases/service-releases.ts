@@ -24,7 +24,7 @@ import type { SpecChanges } from '../spec-changes.js';
 import { ReleaseHistory, type ReleaseHistoryDeps, resultOf } from './release-history.js';
 
 export interface ServiceReleasesDeps extends ReleaseHistoryDeps {
-  readonly rollouts: Pick<Rollouts, 'view' | 'ownerOf'>;
+  readonly rollouts: Pick<Rollouts, 'view' | 'versions'>;
   readonly manifests: Pick<Manifests, 'content'>;
   readonly serviceEdits: ServiceEdits;
   readonly specChanges: Pick<SpecChanges, 'apply' | 'checkRestore' | 'commitRestore'>;
@@ -124,14 +124,12 @@ export class ServiceReleases {
       throw new ShoalError('service-unknown', `Revision ${revision} has no service "${service}"`, {
         hint: `List its releases: shoal service releases ${service}`,
       });
-    const restored = await specChanges.checkRestore(
-      await serviceEdits.restored({ [service]: revision }),
-      revision,
-      actor,
-    );
-    const { current, migrations } = await serviceEdits.lastRelease(restored, revision);
+    const { sources, ...found } = await serviceEdits.restoredAt(revision, [service]);
+    const source = sources[service] ?? revision;
+    const restored = await specChanges.checkRestore(found, source, actor);
+    const { current, migrations } = await serviceEdits.lastRelease(restored, source);
     const { content, warnings } = restored;
-    return { restored, plan: { revision, ...differences(current, content), migrations, warnings } };
+    return { restored, plan: { revision: source, ...differences(current, content), migrations, warnings } };
   }
 
   async #target({ service, revision }: OperationInput<'release.plan'>, actor: Actor): Promise<number> {

@@ -24,7 +24,7 @@ const services = {
 const layout = { siteOf: (node: string) => places.find(({ name }) => name === node)?.site, runs: () => true };
 const routes = new Routes({
   nodes: { places: () => places, view: () => ({}) as NodeView },
-  rollouts: { wanted: 3 },
+  rollouts: { versions: { wanted: 3 } },
   manifests: {
     content: async () => ({
       spec: { services },

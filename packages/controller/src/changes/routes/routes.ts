@@ -28,7 +28,7 @@ const mostAsked = 20;
 
 export interface RoutesDeps {
   readonly nodes: Pick<Nodes, 'places' | 'view' | 'connection'>;
-  readonly rollouts: Pick<Rollouts, 'wanted'>;
+  readonly rollouts: Pick<Rollouts, 'versions'>;
   readonly manifests: Pick<Manifests, 'content'>;
   readonly scopes: Pick<Scopes, 'reach' | 'hiddenNames'>;
   readonly checker: Pick<SpecChecker, 'check'>;
@@ -50,7 +50,7 @@ export class Routes {
     const { nodes, rollouts, scopes, manifests } = this.#deps;
     const reach = scopes.reach(actor);
     reach.check({ service });
-    const revision = rollouts.wanted;
+    const revision = rollouts.versions.wanted;
     if (revision === 0) return noRoutes;
     const places = nodes.places().filter(({ name }) => reach.has(name, service));
     const list = listRoutes(await manifests.content(revision), service, places);
@@ -82,7 +82,7 @@ export class Routes {
     reach.check({ service, node });
     // Throws for an unknown node.
     if (node !== undefined) nodes.view(node);
-    const revision = spec === undefined ? rollouts.wanted : 0;
+    const revision = spec === undefined ? rollouts.versions.wanted : 0;
     const all =
       spec === undefined
         ? await this.#balancers(revision)
@@ -105,7 +105,7 @@ export class Routes {
 
   /** Maintenance pages that are on, and ways around access rules. `isShown`: by node and service. */
   async notices(isShown: (node: string, service: string) => boolean = () => true): Promise<Notice[]> {
-    const all = await this.#balancers(this.#deps.rollouts.wanted);
+    const all = await this.#balancers(this.#deps.rollouts.versions.wanted);
     const shown = all.filter(({ service, nodes }) => nodes.some((node) => isShown(node, service)));
     const bypasses = ruleBypasses(shown).map(({ service: name, text }) =>
       createNotice({ code: 'access-rule-bypassed', subject: { kind: 'service', name }, text }),

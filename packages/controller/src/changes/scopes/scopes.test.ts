@@ -1,5 +1,6 @@
 import { createBlueprintSet, type ParamValue, parseSpec, type Spec } from '@shoal/common';
 import t from 'tap';
+import { versionsOf } from '../../fleet/rollout/versions.test.support.js';
 import type { RevisionContent } from '../../records/manifests/manifests.js';
 import { Scopes, type ScopesDeps } from './scopes.js';
 
@@ -41,7 +42,7 @@ function running(active: RevisionContent): Scopes {
     manifests: { content: async () => active },
     nodes: { places: () => [place], place: () => place },
     targets: { get: () => undefined, revisions: () => [] },
-    rollouts: { head: { active: 1, latest: 1 }, wanted: 1, current: [] },
+    rollouts: { versions: versionsOf({ active: 1, latest: 1 }), current: [] },
     vault: { newest: () => 'v1', value: () => ({ createdBy: 'wim' }) },
   } as unknown as ScopesDeps);
 }

@@ -17,7 +17,6 @@ import {
 import { type Caller, outsideScope } from '../../base/callers/outside-scope.js';
 import { ResolvedScope } from '../../base/callers/resolved-scope.js';
 import type { Nodes } from '../../fleet/nodes/nodes.js';
-import { entryOf } from '../../fleet/nodes/service-targets.js';
 import type { Targets } from '../../fleet/nodes/targets.js';
 import type { Rollouts } from '../../fleet/rollout/rollouts.js';
 import type { CertificateStore } from '../../records/certificates/certificate-store.js';
@@ -39,8 +38,8 @@ const named = 5;
 export interface ScopesDeps {
   readonly manifests: Pick<Manifests, 'content' | 'spec'>;
   readonly nodes: Pick<Nodes, 'places' | 'place' | 'measured'>;
-  readonly targets: Pick<Targets, 'get' | 'revisions' | 'exceptionsOf'>;
-  readonly rollouts: Pick<Rollouts, 'head' | 'wanted' | 'current' | 'activeOf'>;
+  readonly targets: Pick<Targets, 'revisions'>;
+  readonly rollouts: Pick<Rollouts, 'versions' | 'current'>;
   readonly vault: Pick<Vault, 'names' | 'newest' | 'value'>;
   readonly certificateStore: Pick<CertificateStore, 'list' | 'get' | 'previous'>;
 }
@@ -64,10 +63,12 @@ export class Scopes {
       runs: (node, name) => {
         if (nodes.measured(node)?.services.some(({ service }) => service === name)) return true;
         const place = nodes.place(node);
-        return [rollouts.head.active, rollouts.wanted, rollouts.head.latest].some((revision) => {
-          const service = manifests.spec(revision)?.services[name];
-          return place !== undefined && service?.nodes !== undefined && runsOn(service, place);
-        });
+        return [rollouts.versions.goodOf(name), rollouts.versions.wanted, rollouts.versions.latest].some(
+          (revision) => {
+            const service = manifests.spec(revision)?.services[name];
+            return place !== undefined && service?.nodes !== undefined && runsOn(service, place);
+          },
+        );
       },
     });
   }
@@ -80,7 +81,7 @@ export class Scopes {
   async admit(
     wanted: RevisionContent,
     caller: Caller,
-    { isRestore = false, created, base = this.#deps.rollouts.wanted }: Admission = {},
+    { isRestore = false, created, base = this.#deps.rollouts.versions.wanted }: Admission = {},
   ): Promise<SecretVersions> {
     const { scope } = caller;
     if (scope === undefined) return wanted.secrets;
@@ -154,8 +155,8 @@ export class Scopes {
       from,
       nodes,
       services,
-      isPartial,
-    }: Pick<RolloutView, 'revision' | 'from' | 'nodes' | 'services' | 'isPartial'>,
+      settings,
+    }: Pick<RolloutView, 'revision' | 'from' | 'nodes' | 'services' | 'settings'>,
   ): Promise<void> {
     const { scope } = caller;
     if (scope === undefined) return;
@@ -165,8 +166,8 @@ export class Scopes {
       .filter(({ batch, status }) => batch > 0 && status !== 'offline' && status !== 'untouched')
       .map(({ node, previous }) => ({ node, revision: previous }));
     const outside = new Set([
-      // The text of a partial rollout also has the changes of others.
-      ...changesOutside(scope, before, content, this.#deps.nodes.places(), isPartial ? owned : undefined),
+      // The text may also have the changes of others.
+      ...changesOutside(scope, before, content, this.#deps.nodes.places(), settings ? undefined : owned),
       ...(await this.#outside(scope, content, owned, undone)),
     ]);
     // A move changes no text.
@@ -310,7 +311,7 @@ export class Scopes {
     const { nodes, rollouts } = this.#deps;
     const found: string[] = [];
     for (const name of services) {
-      const active = rollouts.activeOf(name);
+      const active = rollouts.versions.goodOf(name);
       found.push(...changesOutside(scope, await this.#content(active), content, nodes.places(), [name]));
       for (const [revision, having] of groupBy([...this.#targets(name), ...more], (one) => one.revision)) {
         if (revision === 0 || revision === active) continue;
@@ -321,22 +322,22 @@ export class Scopes {
     return [...new Set(found)];
   }
 
-  /** The active revision, and the one that is being rolled out. */
+  /** The revisions with the good versions, and the one with the wanted ones. */
   #current(): readonly number[] {
-    const { head, wanted } = this.#deps.rollouts;
-    return [head.active, wanted];
+    const { goodRevisions, wanted } = this.#deps.rollouts.versions;
+    return [...goodRevisions, wanted];
   }
 
   #targets(service: string): NodeRevision[] {
-    const { nodes, targets } = this.#deps;
+    const { nodes, rollouts } = this.#deps;
     return nodes.places().map(({ name: node }) => ({
       node,
-      revision: entryOf(targets.exceptionsOf(node), service) ?? targets.get(node)?.revision ?? 0,
+      revision: rollouts.versions.onNode(node, service),
     }));
   }
 
   #advice({ sites }: Scope, owned: readonly string[] = []): string {
-    const { wanted, current } = this.#deps.rollouts;
+    const { wanted, rollouts: current } = this.#deps.rollouts.versions;
     const other = current.findLast(({ services }) => services?.some((name) => owned.includes(name)));
     if (other !== undefined && !isRolloutEnded(other.status))
       return `If that is part of revision ${other.revision}, wait for its rollout to end: shoal rollout watch --revision ${other.revision}`;
@@ -361,12 +362,7 @@ export class Scopes {
   /** A revision that was rolled back grants nothing, but it can be retried, so what it uses stays protected. */
   #protected(): number[] {
     const { targets, rollouts } = this.#deps;
-    return [
-      rollouts.head.active,
-      rollouts.head.latest,
-      ...rollouts.current.map(({ revision }) => revision),
-      ...targets.revisions(),
-    ];
+    return [...rollouts.current.map(({ revision }) => revision), ...targets.revisions()];
   }
 
   /** Who set the newest version; undefined if there is none. */

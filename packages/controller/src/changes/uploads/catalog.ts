@@ -28,7 +28,7 @@ export interface UploadCatalogDeps {
   readonly store: Store;
   readonly revisions: Pick<Revisions, 'pages'>;
   readonly manifests: Pick<Manifests, 'content' | 'at'>;
-  readonly rollouts: Pick<Rollouts, 'head' | 'wanted' | 'current'>;
+  readonly rollouts: Pick<Rollouts, 'versions' | 'current'>;
   readonly nodes: Pick<Nodes, 'place' | 'places' | 'measured'>;
   readonly targets: Pick<Targets, 'get'>;
   readonly resolver: { foreign(content: RevisionContent, scope: Scope): ReadonlySet<string> };
@@ -55,7 +55,7 @@ export class UploadCatalog {
     );
     if (caller?.scope === undefined) return all;
     const { name, scope } = caller;
-    const revision = rollouts.wanted;
+    const revision = rollouts.versions.wanted;
     const content = revision === 0 ? noContent : asWritten(await manifests.content(revision));
     const foreign = resolver.foreign(content, scope);
     const isWithin = (service: string): boolean =>
@@ -116,8 +116,7 @@ export class UploadCatalog {
   ): ReadonlySet<number> {
     const { rollouts, nodes, targets } = this.#deps;
     return neededRevisions({
-      head: rollouts.head,
-      current: rollouts.current,
+      versions: rollouts.versions,
       nodes: names.map((name) => ({
         target: targets.get(name),
         running: nodes.measured(name)?.runningRevision,

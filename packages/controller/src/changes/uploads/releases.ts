@@ -29,7 +29,7 @@ export interface ReleasesDeps {
   readonly uploadCatalog: Pick<UploadCatalog, 'records' | 'history'>;
   readonly uploadReplicas: Pick<UploadReplicas, 'read'>;
   readonly manifests: Pick<Manifests, 'content'>;
-  readonly rollouts: Pick<Rollouts, 'wanted' | 'current' | 'ownerOf'>;
+  readonly rollouts: Pick<Rollouts, 'versions' | 'current'>;
 }
 
 /** What a spec comes with. */
@@ -149,7 +149,7 @@ export class Releases {
   async #added(wanted: SpecWithBlueprints): Promise<UploadUse[]> {
     const keyOf = ({ service, sha256 }: UploadUse): string => `${service} ${sha256}`;
     const revisions = [
-      this.#deps.rollouts.wanted,
+      this.#deps.rollouts.versions.wanted,
       ...Object.keys(wanted.spec.services).map((name) => this.#revisionOf(name)),
     ];
     const contents = await Promise.all([...new Set(revisions)].map((revision) => this.#content(revision)));
@@ -167,13 +167,13 @@ export class Releases {
     const isQueued = rollouts.current.some(
       (one) => one.queued && one.endedAt === null && one.services.includes(service),
     );
-    return (isQueued ? undefined : leftRelease(rollouts, service)?.revision) ?? rollouts.wanted;
+    return (isQueued ? undefined : leftRelease(rollouts, service)?.revision) ?? rollouts.versions.wanted;
   }
 
   /** Each service in the scope as in `#revisionOf`, and the others as they are wanted. */
   async #services(scope: Scope | undefined): Promise<Spec['services']> {
     const { rollouts } = this.#deps;
-    const services = { ...(await this.#content(rollouts.wanted)).spec.services };
+    const services = { ...(await this.#content(rollouts.versions.wanted)).spec.services };
     for (const name of rollouts.current.flatMap((one) => one.services)) {
       const service = (await this.#content(this.#revisionOf(name))).spec.services[name];
       if (service && scopeListHas(scope?.services, name)) services[name] = service;

@@ -7,7 +7,7 @@ export interface ClusterBansDeps {
   readonly bans: BanStore;
   readonly membership: Pick<Membership, 'members'>;
   readonly manifests: Pick<Manifests, 'content'>;
-  readonly rollouts: Pick<Rollouts, 'head'>;
+  readonly rollouts: Pick<Rollouts, 'versions'>;
 }
 
 function servicesOf({ spec: { services }, blueprints }: RevisionContent): BanContext['services'] {
@@ -24,7 +24,7 @@ function servicesOf({ spec: { services }, blueprints }: RevisionContent): BanCon
 /** The bans, checked against all members and the newest revision. */
 export function clusterBans({ bans, membership, manifests, rollouts }: ClusterBansDeps): BanKeeper {
   return new BanKeeper(bans, async () => {
-    const { latest } = rollouts.head;
+    const { latest } = rollouts.versions;
     const services = latest === 0 ? [] : servicesOf(await manifests.content(latest));
     return { members: membership.members(), services };
   });

@@ -6,11 +6,11 @@ t.test(
   'a node gets the certificates that each service has in its own revisions, and no others',
   async (t) => {
     const targets = new Targets();
-    targets.head = { latest: 4, active: 4, base: 1, services: { blog: 4, shop: 2 } };
+    targets.good = { active: 4, services: { lb: 1, shop: 2 } };
     const shop = { revision: 3, good: 2, before: 2, rollout: 3, attempt: 1, undo: false };
     targets.stored([
-      { node: 'canary', revision: 1, good: 1, attempt: 1, services: { shop } },
-      { node: 'other', revision: 1, good: 1, attempt: 1 },
+      { node: 'canary', attempt: 1, restAttempt: 1, services: { shop } },
+      { node: 'other', attempt: 1, restAttempt: 1, services: {} },
     ]);
     const at = (_place: unknown, revision: number) => ({
       manifest: {

@@ -12,12 +12,11 @@ import type { StoredCertificate } from '../../records/certificates/stored-certif
 import type { Membership } from '../../records/cluster/membership.js';
 import type { Manifests, NodePlace } from '../../records/manifests/manifests.js';
 import type { Nodes } from '../nodes/nodes.js';
-import { entryOf } from '../nodes/service-targets.js';
 import type { Targets } from '../nodes/targets.js';
 
 export interface NodeNeedsDeps {
   readonly nodes: Pick<Nodes, 'place' | 'reportedAddress' | 'reconcile' | 'certificates'>;
-  readonly targets: Pick<Targets, 'get' | 'exceptionsOf'>;
+  readonly targets: Pick<Targets, 'get' | 'versionsOn' | 'revisionsOn'>;
   readonly manifests: Pick<Manifests, 'at' | 'spec' | 'prepare'>;
   readonly membership: Pick<Membership, 'member'>;
 }
@@ -109,21 +108,11 @@ export class NodeNeeds {
     const place = nodes.place(node);
     const target = targets.get(node);
     if (place === undefined || target === undefined) return [];
-    const exceptions = targets.exceptionsOf(node);
-    const revisionsOf = (service: string): number[] => {
-      const own = entryOf(exceptions, service);
-      return own === undefined
-        ? [target.revision, target.good]
-        : [own, entryOf(target.services, service)?.good ?? own];
-    };
-    const revisions = new Set([
-      target.revision,
-      target.good,
-      ...Object.keys(exceptions ?? {}).flatMap(revisionsOf),
-    ]);
-    return [...revisions].flatMap((revision) => {
+    // A rollback needs the certificates of the version that it returns to.
+    const revisionsOf = (service: string): number[] => targets.versionsOn(target, service);
+    return targets.revisionsOn(target).flatMap((revision) => {
       const manifest = this.#manifestAt(place, revision);
-      if (manifest === undefined || exceptions === undefined) return manifest ?? [];
+      if (manifest === undefined) return [];
       return {
         ...manifest,
         services: manifest.services.filter(({ name }) => revisionsOf(name).includes(revision)),

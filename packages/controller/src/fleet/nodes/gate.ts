@@ -5,7 +5,7 @@ import {
   parseDuration,
   type RolloutPolicy,
 } from '@shoal/common';
-import type { Target } from './targets.js';
+import type { TargetChange } from './targets.js';
 
 /** Longest time that an offer can contain, ms: 49.7 days. */
 const longestObservation = 2 ** 32 - 1;
@@ -48,7 +48,7 @@ export function gateOf(policy: RolloutPolicy, strictness: Strictness, batch?: nu
  * The gate of a node's offer. A rollback and an accepted revision aren't judged by their traffic, but only a rollback may
  * restart the last healthy instance.
  */
-export function offeredGate(target: Partial<Target>, usual: () => GatePolicy): GatePolicy {
+export function offeredGate(target: Partial<TargetChange>, usual: () => GatePolicy): GatePolicy {
   const { undo, isAccepted, keepOut, refusal } = target;
   if (undo) return { observeMs: 0, ...(keepOut && { keepOut: [...keepOut] }), ...(refusal && { refusal }) };
   return isAccepted ? { observeMs: 0, keepsAvailable: usual().keepsAvailable ?? false } : usual();

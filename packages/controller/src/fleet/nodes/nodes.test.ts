@@ -121,8 +121,7 @@ t.test(
     const w = world(t);
     const nodes = await w.nodes();
     nodes.stored(record);
-    const query = { revision: 0, back: () => 0, ranks: new Map<string, number>(), touched: undefined };
-    const presence = (): string | undefined => nodes.observe(query).get('a')?.presence;
+    const presence = (): string | undefined => nodes.presence('a');
     t.equal(presence(), 'away');
     w.at += awayMs;
     t.equal(presence(), 'offline');

@@ -7,36 +7,33 @@ import {
   type OutdatedSide,
   ShoalError,
 } from '@shoal/common';
-import type { CompiledManifest } from '../../records/manifests/compiler.js';
 import type { Mutable } from './mutable.js';
 import type { InstanceChange, LastEvent, ObservedNode, OtherRollout, Presence } from './observed-node.js';
 import { primaryChange } from './primaries-last.js';
 import { isHealthy, isSettled, type MeasuredState } from './report.js';
 import type { Ownership } from './service-targets.js';
-import { lastAttempt } from './service-targets.js';
-import type { Target } from './targets.js';
 
-type Compiled = CompiledManifest | ShoalError | undefined;
+/** A rollout's services on a node at some revision; undefined: there is none, or the error if they can't be compiled. */
+export type OwnManifest =
+  | { readonly hash: string; readonly services: readonly ManifestService[] }
+  | ShoalError
+  | undefined;
 
 /** What a rollout wants to know about the nodes. */
 export interface RolloutQuery {
-  readonly revision: number;
-  /** Default: it moves the base of the targets. */
-  readonly owner?: Ownership & { readonly isLimited: boolean };
-  /** What other rollouts do, by node. Default: nothing. */
-  readonly others?: ReadonlyMap<string, OtherRollout>;
-  /** The revision that a node would return to; 0: none. */
-  readonly back: (name: string) => number;
+  readonly owner: Ownership;
+  /** What other rollouts do, by node. */
+  readonly others: ReadonlyMap<string, OtherRollout>;
   /** See `changeRanks`. */
   readonly ranks: ReadonlyMap<string, number>;
-  /** By node. Default: none. */
-  readonly instances?: ReadonlyMap<string, InstanceChange>;
+  /** By node. */
+  readonly instances: ReadonlyMap<string, InstanceChange>;
   /** Services that the rollout changes; undefined: not needed. */
   readonly touched: ReadonlySet<string> | undefined;
 }
 
 /** Everything about a node that matters for a rollout. */
-export interface KnownForRollout {
+export interface KnownForRollout extends Pick<ObservedNode, 'good' | 'attempt'> {
   readonly presence: Presence;
   readonly needsUpgrade?: OutdatedSide | undefined;
   readonly site: string;
@@ -46,11 +43,10 @@ export interface KnownForRollout {
   readonly drainAsked: readonly string[];
   /** It hasn't handled its last offer yet. */
   readonly isOutstanding: boolean;
-  readonly target: Target | undefined;
   readonly revision: number;
-  /** Its manifest at the rollout's revision, and at the one that it would return to. */
-  readonly next: Compiled;
-  readonly back: Compiled;
+  /** Its services at the rollout's revision, and at the one that it would return to. */
+  readonly next: OwnManifest;
+  readonly back: OwnManifest;
   /** Nodes with a lower rank come first. */
   readonly rank: number;
   readonly instances?: InstanceChange | undefined;
@@ -61,14 +57,14 @@ export interface KnownForRollout {
 /** Hash for manifests that can't be compiled; no node runs it. */
 const notCompiled = 'not-compiled';
 
-function hashOf(compiled: Compiled): string {
+export function hashOf(compiled: OwnManifest): string {
   if (compiled === undefined) return '';
   return ShoalError.is(compiled) ? notCompiled : compiled.hash;
 }
 
 /** None if there is no manifest, or if it can't be compiled. */
-export function servicesOf(compiled: Compiled): readonly ManifestService[] {
-  return compiled === undefined || ShoalError.is(compiled) ? [] : compiled.manifest.services;
+export function servicesOf(compiled: OwnManifest): readonly ManifestService[] {
+  return compiled === undefined || ShoalError.is(compiled) ? [] : compiled.services;
 }
 
 function hasPeers({ peers }: ManifestService): boolean {
@@ -109,7 +105,7 @@ function refreshes({ measured, isOutstanding }: KnownForRollout): boolean {
 
 /** Converts what is known about a node to what a rollout needs. */
 export function observeNode(known: KnownForRollout): ObservedNode {
-  const { measured, next, back, target, touched, drainAsked } = known;
+  const { measured, next, back, touched, drainAsked } = known;
   const affected = touched === undefined ? [] : runsTouched(known, touched);
   const isStopped = (name: string) => measured?.services.some((one) => one.service === name && one.stopped);
   const observed: Mutable<ObservedNode> = {
@@ -124,8 +120,8 @@ export function observeNode(known: KnownForRollout): ObservedNode {
     healthy: isHealthy(measured),
     affected: affected.length > 0,
     drained: affected.some((name) => drainCovers(drainAsked, name) || isStopped(name)),
-    good: target?.good ?? 0,
-    attempt: lastAttempt(target),
+    good: known.good,
+    attempt: known.attempt,
   };
   if (known.needsUpgrade) observed.needsUpgrade = known.needsUpgrade;
   if (refreshes(known)) observed.refreshes = true;

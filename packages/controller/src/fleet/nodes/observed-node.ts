@@ -40,14 +40,11 @@ export interface ObservedNode {
   readonly site: string;
   /** Nodes with a lower rank come first, because other nodes depend on their services. */
   readonly rank: number;
-  /** Content hash of its manifest at the rollout's revision. */
+  /** The hash of the rollout's services on it, at the rollout's revision. */
   readonly hash: string;
-  /**
-   * Content hash of its manifest at the revision that it would return to (`RolloutNode.previous`); empty:
-   * none.
-   */
+  /** The same as they would be after a rollback; empty: it has nothing to return to. */
   readonly back: string;
-  /** Content hash of what it runs; empty: nothing yet. */
+  /** The same as they run; empty: nothing yet. */
   readonly running: string;
   readonly failed: {
     readonly hash: string;
@@ -86,7 +83,7 @@ export interface ObservedNode {
   readonly other?: OtherRollout;
   /** It gets no manifest until this side is upgraded. Absent: it needs no upgrade, or is offline. */
   readonly needsUpgrade?: OutdatedSide;
-  /** Last revision that it was known to run; 0: none. */
+  /** The newest revision that its services would return to; 0: none. */
   readonly good: number;
   /** Number of the last attempt; 0: none. */
   readonly attempt: number;

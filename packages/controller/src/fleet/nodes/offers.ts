@@ -1,4 +1,3 @@
-import type { Offer } from '@shoal/common';
 import {
   type GatePolicy,
   type Logger,
@@ -20,15 +19,15 @@ import type { StoredValue, Vault } from '../../records/vault/vault.js';
 import { gateOf, offeredGate } from './gate.js';
 import { awaitedUpgrade, type Entry } from './node-entry.js';
 import { isOutstanding } from './presence.js';
-import { decideOffer, decideParts } from './report.js';
+import { needsOffer } from './report.js';
 import type { TargetPart } from './service-targets.js';
-import { lastAttempt, partsOf } from './service-targets.js';
+import { partsOf } from './service-targets.js';
 import type { Session } from './session.js';
-import type { Target, Targets } from './targets.js';
+import type { Targets } from './targets.js';
 import { desiredManifest } from './targets.js';
 
 export interface OffersDeps {
-  readonly targets: Pick<Targets, 'get' | 'exceptionsOf'>;
+  readonly targets: Pick<Targets, 'get' | 'good'>;
   readonly manifests: Pick<Manifests, 'mixed' | 'held' | 'prepare' | 'sign' | 'signHead' | 'spec'>;
   readonly vault: Pick<Vault, 'sealFor' | 'sealedBytes'>;
   readonly logger: Logger;
@@ -47,7 +46,7 @@ export class Offers {
   /** The last manifest offered on each connection. One with services from several revisions can't be compiled again. */
   readonly #offered = new WeakMap<Session, DeltaBase>();
   #supply: (session: Session) => boolean = () => true;
-  #gate: (target: Target, manifest: Manifest) => GatePolicy | undefined = () => undefined;
+  #gate: (part: TargetPart, manifest: Manifest) => GatePolicy | undefined = () => undefined;
   /**
    * Manifests offered since the start, complete or as a delta. `bytes`: size of the signed documents as sent.
    */
@@ -75,7 +74,7 @@ export class Offers {
   }
 
   /** Where `gate` has no answer, the gate follows from the spec alone. */
-  gateWith(gate: (target: Target, manifest: Manifest) => GatePolicy | undefined): void {
+  gateWith(gate: (part: TargetPart, manifest: Manifest) => GatePolicy | undefined): void {
     this.#gate = gate;
   }
 
@@ -83,31 +82,27 @@ export class Offers {
   reconcile(entry: Entry, next: NextEntries = () => []): void {
     const { session, measured, record } = entry;
     if (session === null || measured === null || !this.#supply(session) || awaitedUpgrade(entry)) return;
-    const desired = this.desired(entry);
-    if (desired === undefined || ShoalError.is(desired)) return;
+    const { targets, manifests } = this.#deps;
+    const [target, desired] = [targets.get(record.name), this.desired(entry)];
+    if (target === undefined || desired === undefined || ShoalError.is(desired)) return;
     const { hash, manifest } = desired;
-    const { revision } = manifest;
-    const target = this.#deps.targets.get(record.name);
-    const attempt = lastAttempt(target);
-    const usesParts = this.#deps.targets.exceptionsOf(record.name) !== undefined;
-    const decision = (usesParts ? decideParts : decideOffer)(
-      { hash, revision, attempt },
-      measured,
-      isOutstanding(entry),
-    );
-    // Until it has an offer without parts, the agent gossips that its revision doesn't describe all of its services.
-    const endsParts = session.wasOfferedParts && !usesParts;
-    if (!decision.offer && !endsParts) return;
-    const what = { hash, revision, attempt, retryFailed: decision.offer && decision.retryFailed };
-    const isSent = session.offer(
-      what,
-      () => ({
-        secrets: this.sealed(session, manifest),
-        ...(target && this.#gates(manifest, target, usesParts)),
-        ...this.#documentFor(entry, session, desired, next),
-      }),
-      usesParts,
-    );
+    const what = { hash, revision: manifest.revision, attempt: target.attempt };
+    if (!needsOffer(what, measured, isOutstanding(entry))) return;
+    const names = manifest.services.map(({ name }) => name);
+    const parts = partsOf(target, names, targets.good);
+    const key = JSON.stringify([what, parts.map((part) => [part.revision, part.attempt])]);
+    const isSent = session.offer(key, () => ({
+      ...what,
+      secrets: this.sealed(session, manifest),
+      parts: parts.map((part) => ({
+        services: [...part.names],
+        revision: part.revision,
+        attempt: part.attempt,
+        gate: this.#gateAt(manifest, part),
+      })),
+      mixed: manifests.held(record, manifest.revision, hash) === undefined,
+      ...this.#documentFor(entry, session, desired, next),
+    }));
     if (isSent) this.#deps.logger.info({ node: record.name, ...what }, 'manifest offered');
   }
 
@@ -124,28 +119,12 @@ export class Offers {
     });
   }
 
-  #gates(manifest: Manifest, target: Target, usesParts: boolean): Pick<Offer, 'gate' | 'parts'> {
-    const parts = partsOf(target);
-    if (usesParts)
-      return {
-        parts: parts.map((part) => ({
-          services: [...part.names],
-          revision: part.revision,
-          attempt: part.attempt ?? 0,
-          gate: this.#gateAt(manifest, part),
-        })),
-      };
-    const last = parts.at(-1);
-    return { gate: last ? this.#gateAt(manifest, last) : {} };
-  }
-
   #gateAt(manifest: Manifest, part: TargetPart): GatePolicy {
-    const gate = offeredGate(part, () => {
+    return offeredGate(part, () => {
       const policy = rolloutSettings(this.#deps.manifests.spec(part.revision), part.names);
       // Outside of its rollout, the paths that were accepted for a revision are no longer known.
       return this.#gate(part, manifest) ?? gateOf(policy, {}, part.batch);
     });
-    return part.onlyChanged ? { ...gate, onlyChanged: true } : gate;
   }
 
   /** The signed manifest, as a delta if that is smaller. */

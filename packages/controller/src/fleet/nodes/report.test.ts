@@ -1,7 +1,7 @@
 import type { NodeReport__Output } from '@shoal/common';
 import t from 'tap';
 import { type KnownNode, nodeView } from './node-view.js';
-import { decideOffer, type MeasuredState, mergeReport } from './report.js';
+import { type MeasuredState, mergeReport, needsOffer } from './report.js';
 
 const failure = {
   service: 'web',
@@ -154,71 +154,36 @@ t.test('a full report replaces everything, a partial one only its parts', async 
 
 const halfUndone = { ...failure, undone: false };
 
-t.test('when a manifest is offered', async (t) => {
-  const failed = (revision: number, attempt = 0): Partial<MeasuredState> => ({
-    failed: { hash: 'h2', revision, attempt, failure },
-    state: 'failed',
-  });
-  const table: readonly (readonly [string, Partial<MeasuredState>, object])[] = [
-    ['it runs it', { runningHash: 'h2' }, { offer: false }],
-    ['it runs something else', {}, { offer: true, retryFailed: false }],
-    ['it runs nothing', { runningHash: '' }, { offer: true, retryFailed: false }],
-    ['it is at work on it', { state: 'converging', convergingHash: 'h2' }, { offer: false }],
-    [
-      'it is at work on something else',
-      { state: 'gating', convergingHash: 'h3' },
-      { offer: true, retryFailed: false },
-    ],
-    [
-      'it runs it, but leaves it for something else',
-      { runningHash: 'h2', state: 'converging', convergingHash: 'h3' },
-      { offer: true, retryFailed: false },
-    ],
-    [
-      'it runs it and renders it anew',
-      { runningHash: 'h2', state: 'converging', convergingHash: '' },
-      { offer: false },
-    ],
-    ['it failed there at this attempt', failed(2, 5), { offer: false }],
-    ['it failed there at this attempt of an earlier revision', failed(1, 5), { offer: false }],
-    ['it was asked again since it failed', failed(2, 4), { offer: true, retryFailed: true }],
-    ['it failed there at this revision', failed(2), { offer: false }],
-    ['it failed there at a later revision', failed(3), { offer: false }],
-    [
-      'it failed there at an earlier one and was asked for again',
-      failed(1),
-      { offer: true, retryFailed: true },
-    ],
-    [
-      'it runs it, and something else failed there before',
-      { runningHash: 'h2', failed: { hash: 'h9', revision: 1, failure } },
-      { offer: true, retryFailed: false },
-    ],
-    [
-      'it runs it, and went back to it from a later one that failed',
-      { runningHash: 'h2', failed: { hash: 'h9', revision: 3, failure } },
-      { offer: false },
-    ],
-    [
-      'it runs it by name, what failed there could not be undone, and it was asked again',
-      { runningHash: 'h2', failed: { hash: 'h9', revision: 3, attempt: 4, failure: halfUndone } },
-      { offer: true, retryFailed: false },
-    ],
-    [
-      'it was asked again, and that could not be done either',
-      { runningHash: 'h2', failed: { hash: 'h2', revision: 2, attempt: 5, failure: halfUndone } },
-      { offer: false },
-    ],
-    [
-      'something else failed there',
-      { failed: { hash: 'h9', revision: 2, failure } },
-      { offer: true, retryFailed: false },
-    ],
-  ];
-  for (const [what, part, expected] of table) {
-    t.same(decideOffer({ hash: 'h2', revision: 2, attempt: 5 }, { ...measured, ...part }), expected, what);
-  }
-});
+t.test(
+  'a manifest is offered unless the node runs it, and has nothing to finish, repair or forget',
+  async (t) => {
+    const runs = (change: Partial<MeasuredState>): Partial<MeasuredState> => ({
+      runningHash: 'h2',
+      changes: [{ service: 'web', runningHash: 's', state: 'idle', failed: null, ...change }],
+    });
+    const table: readonly (readonly [string, Partial<MeasuredState>, boolean])[] = [
+      ['it runs it', runs({}), false],
+      ['it runs something else', {}, true],
+      ['it runs nothing', { runningHash: '' }, true],
+      ['it runs it, but leaves it for something else', runs({ state: 'converging' }), true],
+      ['something else failed there before', runs({ failed: { hash: 'h9', revision: 1, failure } }), true],
+      [
+        'it went back to it from a later one that failed',
+        runs({ failed: { hash: 'h9', revision: 3, failure } }),
+        false,
+      ],
+      [
+        "what failed there couldn't be undone",
+        runs({ failed: { hash: 'h9', revision: 3, failure: halfUndone } }),
+        true,
+      ],
+    ];
+    const desired = { hash: 'h2', revision: 2 };
+    for (const [what, part, expected] of table)
+      t.equal(needsOffer(desired, { ...measured, ...part }, false), expected, what);
+    t.ok(needsOffer(desired, { ...measured, ...runs({}) }, true), 'an earlier offer is on its way');
+  },
+);
 
 t.test('the status of a node', async (t) => {
   const node: KnownNode = {

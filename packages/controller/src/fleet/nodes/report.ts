@@ -315,57 +315,19 @@ export function isHealthy(measured: Pick<MeasuredState, 'services'> | null): boo
   );
 }
 
-/** Whether to offer a node its manifest. */
-export type OfferDecision =
-  | { readonly offer: false }
-  | { readonly offer: true; readonly retryFailed: boolean };
-
 /**
- * Decides whether to offer a node its target manifest. It isn't offered if:
- *
- * - the node already runs it, unless it still reports a failure of an earlier revision, or one that couldn't
- *   be undone and that applying the manifest again may repair;
- * - the node is applying it;
- * - it failed at this attempt or a later one. A failure without an attempt is judged by its revision.
+ * Whether to offer a node its target manifest. Offering too much is harmless, because the agent skips the parts that it has
+ * dealt with. So only a node that runs the manifest, and has nothing to finish, repair or forget, is spared.
  *
  * `isOutstanding`: the agent hasn't handled an earlier offer yet, so another one must follow.
  */
-export function decideOffer(
-  desired: { readonly hash: string; readonly revision: number; readonly attempt: number },
-  measured: MeasuredState,
-  isOutstanding: boolean = false,
-): OfferDecision {
-  const { convergingHash, failed, retry, runningHash } = measured;
-  // It is waiting to retry, and should do so now.
-  const isHurried = retry !== undefined && (measured.attempt ?? desired.attempt) < desired.attempt;
-  if (!isHurried && !isSettled(measured) && !isOutstanding && convergingHash === desired.hash)
-    return { offer: false };
-  const failedIt = failed !== null && failed.hash === desired.hash;
-  if (failedIt && isThisAttempt(failed, desired)) return { offer: false };
-  const elsewhere =
-    isOutstanding || (!isSettled(measured) && convergingHash !== '' && convergingHash !== desired.hash);
-  // The node runs the target again after a failure. The offer makes the agent clear that failure.
-  const failureIsOver = failed !== null && failed.revision < desired.revision;
-  const isHalfUndone = failed !== null && !failed.failure.undone && !isThisAttempt(failed, desired);
-  if (runningHash === desired.hash && !elsewhere && !failureIsOver && !isHalfUndone) return { offer: false };
-  return { offer: true, retryFailed: failedIt };
-}
-
-/** The same for an offer with parts. The agent itself skips those that it has dealt with. */
-export function decideParts(
-  { hash }: { readonly hash: string },
+export function needsOffer(
+  { hash, revision }: { readonly hash: string; readonly revision: number },
   measured: MeasuredState,
   isOutstanding: boolean,
-): OfferDecision {
-  const isDone = measured.changes?.every((one) => isSettled(one) && one.failed?.failure.undone !== false);
-  return isDone && !isOutstanding && measured.runningHash === hash
-    ? { offer: false }
-    : { offer: true, retryFailed: false };
-}
-
-function isThisAttempt(
-  { attempt = 0, revision }: NonNullable<MeasuredState['failed']>,
-  desired: { readonly revision: number; readonly attempt: number },
 ): boolean {
-  return attempt > 0 ? attempt >= desired.attempt : revision >= desired.revision;
+  // An offer of a later revision makes the agent forget a failure that was rolled back.
+  const isOpen = ({ failed, ...progress }: Pick<MeasuredState, 'state' | 'failed'>): boolean =>
+    !isSettled(progress) || (failed !== null && (!failed.failure.undone || failed.revision < revision));
+  return isOutstanding || measured.runningHash !== hash || (measured.changes ?? [measured]).some(isOpen);
 }

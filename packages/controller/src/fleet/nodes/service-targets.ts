@@ -1,16 +1,17 @@
-import type { Head } from '../../records/manifests/revisions.js';
-import { activeRevision, baseRevision } from '../../records/manifests/revisions.js';
+import type { GoodVersions } from '../../records/manifests/revisions.js';
+import { goodRevision } from '../../records/manifests/revisions.js';
 import type { ServiceTarget, Target, TargetChange } from './targets.js';
 
 /** A node's target for some of its services. */
-export interface TargetPart extends Omit<Target, 'services'> {
+export interface TargetPart extends Omit<TargetChange, 'good'> {
   /** Empty: all that no other part names. */
   readonly names: readonly string[];
 }
 
-/** The target of one service. */
-export function targetOf(target: Target, service: string): Omit<Target, 'node' | 'services'> {
-  return entryOf(target.services, service) ?? target;
+/** What a rollout owns. */
+export interface Ownership {
+  readonly revision: number;
+  readonly services: readonly string[];
 }
 
 /** Names come from users, and could be `constructor`. */
@@ -18,65 +19,80 @@ export function entryOf<T>(record: Readonly<Record<string, T>> | undefined, name
   return record !== undefined && Object.hasOwn(record, name) ? record[name] : undefined;
 }
 
-/** The number of the last request to the node. */
-export function lastAttempt(target: Target | undefined): number {
-  if (target?.services === undefined) return target?.attempt ?? 0;
-  return Math.max(target.attempt, ...Object.values(target.services).map(({ attempt }) => attempt));
+/** The target of a node that has just joined. */
+export function firstTarget(node: string): Target {
+  return { node, services: {}, attempt: 1, restAttempt: 1 };
 }
 
-/** Groups the services by the rollout that has set their target. The last request comes last. */
-export function partsOf({ services = {}, ...base }: Target): TargetPart[] {
+/** The revision from which the node should have the service. */
+export function targetRevision(target: Target | undefined, service: string, good: GoodVersions): number {
+  return entryOf(target?.services, service)?.revision ?? goodRevision(good, service);
+}
+
+/**
+ * The revision that a service returns to on a node if the rollout of revision `rollout` fails. Usually that is its last
+ * good version. But where an unsuccessful rollout has left its version running, the node returns to that, because it may have
+ * migrated the data.
+ */
+export function rollbackRevision(
+  target: Target | undefined,
+  service: string,
+  rollout: number,
+  good: GoodVersions,
+): number {
+  const entry = entryOf(target?.services, service);
+  if (entry === undefined) return target?.suspended?.good ?? goodRevision(good, service);
+  return entry.rollout === rollout ? entry.before : entry.good;
+}
+
+/** The target after a rollout has changed its own services in it. */
+export function withChange(
+  target: Target | undefined,
+  { node, ...change }: TargetChange,
+  owner: Ownership,
+  good: GoodVersions,
+): Target {
+  const entries = owner.services.map((name): [string, ServiceTarget] => {
+    // The state machine knows one revision to return to, but each service has its own.
+    const before = rollbackRevision(target, name, owner.revision, good);
+    const revision = change.undo ? before : owner.revision;
+    const isProved = change.good === owner.revision;
+    return [
+      name,
+      { ...change, revision, good: isProved ? revision : before, before, rollout: owner.revision },
+    ];
+  });
+  return {
+    node,
+    services: { ...target?.services, ...Object.fromEntries(entries) },
+    attempt: Math.max(change.attempt, target?.attempt ?? 0),
+    restAttempt: target?.restAttempt ?? change.attempt,
+    ...(change.revision === 0 && { suspended: { good: 0 } }),
+  };
+}
+
+/**
+ * Groups the services by the rollout that has set their target, with the last request last. `present`: the services in the
+ * node's manifest. Those without an entry form one more part.
+ */
+export function partsOf(target: Target, present: readonly string[], good: GoodVersions): TargetPart[] {
+  const { node, services, restAttempt } = target;
   const parts = new Map<number, TargetPart>();
   for (const [name, entry] of Object.entries(services)) {
     const { names = [], revision = 0 } = parts.get(entry.rollout) ?? {};
     const merged = { names: [...names, name], revision: Math.max(revision, entry.revision) };
-    parts.set(entry.rollout, { node: base.node, ...entry, ...merged });
+    parts.set(entry.rollout, { node, ...entry, ...merged });
   }
-  return [{ ...base, names: [] }, ...parts.values()].sort((a, b) => a.attempt - b.attempt);
+  const others = present.filter((name) => !Object.hasOwn(services, name));
+  // The oldest, because the agent takes a later change with a lower revision for a rollback.
+  const revision = Math.min(good.active, ...others.map((name) => goodRevision(good, name)));
+  const rest = { node, names: [], revision, attempt: restAttempt, undo: false };
+  const hasRest = others.length > 0 || parts.size === 0;
+  return [...(hasRest ? [rest] : []), ...parts.values()].sort((a, b) => a.attempt - b.attempt);
 }
 
-/** The services that must not return to their old version on the node. */
-export function keptOut(target: Target): string[] {
-  const named = new Set(partsOf(target).flatMap(({ keepOut = [] }) => keepOut));
-  return [...named].filter((name) => targetOf(target, name).keepOut?.includes(name));
-}
-
-/** The revision that a service returns to on a node if the partial rollout of `rollout` fails. */
-export function revisionBefore(
-  target: Target | undefined,
-  service: string,
-  rollout: number,
-  head: Head,
-): number {
-  const entry = entryOf(target?.services, service);
-  if (entry?.rollout === rollout) return entry.before;
-  const active = activeRevision(head, service);
-  const { revision = active, good = 0 } = entry ?? (entryOf(head.services, service) ? {} : (target ?? {}));
-  return revision === active || good === 0 ? active : good;
-}
-
-/** What a rollout owns. */
-export interface Ownership {
-  readonly revision: number;
-  readonly services: readonly string[];
-  readonly isPartial?: true;
-}
-
-/** The target after a rollout has changed its own part of it. */
-export function withChange(
-  target: Target | undefined,
-  change: TargetChange,
-  owner: Ownership,
-  head: Head,
-): Target {
-  if (!owner.isPartial) return target?.services ? { ...change, services: target.services } : change;
-  const { node, ...wanted } = change;
-  const entries = owner.services.map((name): [string, ServiceTarget] => {
-    const before = revisionBefore(target, name, owner.revision, head);
-    const revision = change.undo ? before : owner.revision;
-    const good = change.good === owner.revision ? revision : before;
-    return [name, { ...wanted, revision, good, before, rollout: owner.revision }];
-  });
-  const base = target ?? { node, revision: baseRevision(head), good: 0, attempt: 0 };
-  return { ...base, services: { ...target?.services, ...Object.fromEntries(entries) } };
+/** The revisions that a target refers to. */
+export function revisionsIn({ services, suspended }: Target): number[] {
+  const own = Object.values(services).flatMap(({ revision, before }) => [revision, before]);
+  return [...own, suspended?.good ?? 0].filter(Boolean);
 }

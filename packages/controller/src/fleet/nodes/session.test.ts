@@ -152,12 +152,12 @@ t.test('after a gap, only a full report is accepted', async (t) => {
 
 t.test('a manifest is offered once per connection', async (t) => {
   const { session, sink } = setup();
-  const offer = (hash: string, revision: number, retryFailed = false): boolean =>
-    session.offer({ hash, revision, attempt: 0, retryFailed }, () => ({}));
+  const offer = (hash: string, revision: number, attempt = 0): boolean =>
+    session.offer([hash, revision, attempt].join(), () => ({ hash }));
   t.equal(offer('h', 1), true);
   t.equal(offer('h', 1), false);
   await turn();
-  t.equal(offer('h', 1, true), true, 'an earlier attempt has failed since');
+  t.equal(offer('h', 1, 1), true, 'it is asked again');
   t.equal(offer('g', 2), true);
   t.equal(offer('h', 1), true, 'back to an earlier one');
   await turn();
@@ -170,14 +170,14 @@ t.test('a manifest is offered once per connection', async (t) => {
 
 t.test('a failed offer is repeated on the next call', async (t) => {
   const { session, sink } = setup();
-  const what = { hash: 'h', revision: 1, attempt: 3, retryFailed: false };
+  const what = { hash: 'h', revision: 1, attempt: 3 };
   const failing = (): never => {
     throw new Error('no key');
   };
-  t.throws(() => session.offer(what, failing), /no key/);
+  t.throws(() => session.offer('key', failing), /no key/);
   t.equal(session.offeredAttempt, 0, 'no offer is outstanding');
   t.equal(
-    session.offer(what, () => ({})),
+    session.offer('key', () => what),
     true,
   );
   await turn();

@@ -43,7 +43,6 @@ export class Session {
   #awaitsFull = false;
   #offered = '';
   #offeredAttempt = 0;
-  #wasOfferedParts = false;
   #lastEvent: StepEvent__Output | undefined;
 
   /**
@@ -146,27 +145,15 @@ export class Session {
     return this.#offeredAttempt;
   }
 
-  /** Whether that offer had parts. */
-  get wasOfferedParts(): boolean {
-    return this.#wasOfferedParts;
-  }
-
   /**
-   * Offers a manifest unless the last offer on this connection was the same. `make` is only called if it is
-   * sent. Returns whether it was.
+   * Sends an offer unless the last one on this connection had the same `key`. `make` is only called if it is sent. Returns
+   * whether it was.
    */
-  offer(
-    what: { hash: string; revision: number; attempt: number; retryFailed: boolean },
-    make: () => Offer,
-    hasParts = false,
-  ): boolean {
-    // If an earlier attempt fails after this offer, the manifest is offered again with `retryFailed`.
-    const key = `${what.revision}/${what.hash}/${what.attempt}/${what.retryFailed}/${hasParts}`;
+  offer(key: string, make: () => Offer): boolean {
     if (key === this.#offered) return false;
-    const offer = Object.assign(make(), what);
+    const offer = make();
     this.#offered = key;
-    this.#wasOfferedParts = hasParts;
-    this.#offeredAttempt = what.attempt;
+    this.#offeredAttempt = offer.attempt ?? 0;
     this.outbox.put({ offer });
     return true;
   }

@@ -46,17 +46,12 @@ function firstBatch(touched: readonly Named[], policy: Policy): { nodes: readonl
   return { nodes: [...chosen, ...others], first: Math.max(1, chosen.length) };
 }
 
-/** The revision that a node returns to if the rollout fails. `good`: the last one that it was known to run. */
-export function previousOf(state: RolloutState, name: string, good: number): number {
-  return state.carried[name] ?? (good === 0 ? state.from : good);
-}
-
-function nodeOf(state: RolloutState, [name, observed]: Named, batch: number): RolloutNode {
+function nodeOf([name, observed]: Named, batch: number): RolloutNode {
   return {
     node: name,
     status: 'pending',
     batch,
-    previous: previousOf(state, name, observed.good),
+    previous: observed.good,
     attempt: 0,
     startedAt: null,
     deadlineAt: null,
@@ -84,8 +79,8 @@ function plan(state: RolloutState, observed: ReadonlyMap<string, ObservedNode>):
     bound,
     size,
     nodes: [
-      ...nodes.map((named, index) => nodeOf(state, named, batchOf(index))),
-      ...untouched.map((named) => nodeOf(state, named, 0)),
+      ...nodes.map((named, index) => nodeOf(named, batchOf(index))),
+      ...untouched.map((named) => nodeOf(named, 0)),
     ],
   };
 }
@@ -124,7 +119,7 @@ export function updateNodes(state: RolloutState, observed: ReadonlyMap<string, O
       state.policy,
     );
     for (const named of fresh) {
-      const node = nodeOf(state, named, 0);
+      const node = nodeOf(named, 0);
       next = isTouched(named[1])
         ? put(next, node, next.nodes.length)
         : { ...next, nodes: [...next.nodes, node] };

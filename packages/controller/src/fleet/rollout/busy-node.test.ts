@@ -12,7 +12,7 @@ function beginWith(reported: Partial<MeasuredState>, isOutstanding = false) {
     services: [],
     ...reported,
   };
-  const next = { hash: 'same', manifest: { services: [] } };
+  const next = { hash: 'same', services: [] };
   const known = { presence: 'connected', site: 'default', rank: 0, drainAsked: [], next, back: next };
   const world = new World();
   world.add('edge', observeNode({ ...known, measured, isOutstanding } as unknown as KnownForRollout));

@@ -11,7 +11,7 @@ import { seeded } from './world.test.support.js';
 
 /** Problems at the end: each node must run what the outcome says and have a known status. */
 function verdict(cluster: SimulatedCluster, state: RolloutState | undefined): string[] {
-  const { scenario, targets, problems } = cluster;
+  const { scenario, problems } = cluster;
   if (state === undefined) return ['no rollout'];
   const wrong = [...problems];
   if (state.status !== scenario.ends) wrong.push(`ended as ${state.status}`);
@@ -19,7 +19,7 @@ function verdict(cluster: SimulatedCluster, state: RolloutState | undefined): st
   if (state.undone !== undone) wrong.push(`undone is ${state.undone}`);
   for (const { node, status } of state.nodes) {
     const agent = cluster.agents.get(node);
-    const target = targets?.get(node)?.revision;
+    const target = cluster.targetOf(node);
     const should = status === 'succeeded' ? 2 : 1;
     if (!['succeeded', 'failed', 'untouched', 'undone'].includes(status))
       wrong.push(`${node} is left as ${status}`);

@@ -12,15 +12,13 @@ import type { Actor } from '../../base/callers/actor.js';
 import { auditWrite } from '../../records/audit/audit.js';
 import type { Manifests } from '../../records/manifests/manifests.js';
 import type { Revisions } from '../../records/manifests/revisions.js';
-import { baseRevision } from '../../records/manifests/revisions.js';
 import type { Nodes } from '../nodes/nodes.js';
 import type { PauseReasons } from '../nodes/pause-reasons.js';
-import { revisionBefore } from '../nodes/service-targets.js';
+import { rollbackRevision } from '../nodes/service-targets.js';
 import type { Targets } from '../nodes/targets.js';
-import { previousOf } from './batches.js';
 import { type ChangeSummary, summarizeChange } from './change-summary.js';
 import { keepTime } from './clock.js';
-import { adoptions, proofs } from './keep-targets.js';
+import { keptTargets } from './keep-targets.js';
 import { advance, nextDeadline, resumeAfterStart } from './machine.js';
 import { othersOf } from './overlap.js';
 import { applyRequest } from './requests.js';
@@ -37,7 +35,6 @@ import {
   withMigrated,
 } from './state.js';
 import { type Stragglers, stragglersOf } from './stragglers.js';
-import { rolloutView } from './view.js';
 import { WorkScheduler } from './work-scheduler.js';
 
 /** How often a running rollout is checked if nothing happens, ms: nodes become offline by time alone. */
@@ -111,7 +108,6 @@ export class RolloutDriver {
     await rollouts.open();
     await this.#resume();
     for (const revision of targets.revisions()) await manifests.prepare(revision);
-    await manifests.prepare(rollouts.head.active);
     for (const { name } of nodes.places()) this.#dirty.add(name);
     nodes.onChange((name) => this.#changed(name));
     this.#deps.holds?.onReleased(() => {
@@ -165,7 +161,7 @@ export class RolloutDriver {
       const audit = auditWrite({ at, actor, operation: `rollout.${what}`, input, outcome: 'ok' });
       await rollouts.put(next, [audit]);
       this.#scheduler.now();
-      return rolloutView(next.state);
+      return rollouts.view(next.state);
     });
   }
 
@@ -186,7 +182,7 @@ export class RolloutDriver {
 
   async #requested(revision: number | undefined): Promise<RolloutState> {
     const { rollouts } = this.#deps;
-    const running = rollouts.running.filter(({ services }) => services?.length !== 0);
+    const running = rollouts.running.filter(({ services }) => services.length !== 0);
     if (revision === undefined && running.length > 1) {
       const names = running.map((one) => `${one.revision} (${listed(one.services, 3)})`);
       throw new ShoalError(
@@ -199,9 +195,10 @@ export class RolloutDriver {
     }
     const found = revision === undefined ? rollouts.shown : rollouts.find(revision);
     if (found !== undefined) return found;
-    throw revision === undefined || rollouts.newest === undefined
+    const { latest } = rollouts.versions;
+    throw revision === undefined || latest === 0
       ? noRollout(undefined)
-      : await this.#notNewest(revision, rollouts.head.latest);
+      : await this.#notNewest(revision, latest);
   }
 
   async #notNewest(revision: number, newest: number): Promise<ShoalError> {
@@ -244,10 +241,11 @@ export class RolloutDriver {
     const begunAt = this.#deps.clocks().at;
     this.#dirty = new Set();
     try {
-      await this.#keepTargets(dirty);
+      const { rollouts } = this.#deps;
+      await rollouts.setTargets(keptTargets(dirty, rollouts.versions, this.#deps));
       const errors: unknown[] = [];
       // One rollout's error must not hold up the others.
-      for (const state of this.#deps.rollouts.current)
+      for (const state of rollouts.current)
         if (this.#mayAdvance(state, dirty))
           await this.#advance(state.revision).catch((error) => errors.push(error));
       if (await this.#rolloutQueue.advance()) this.#scheduler.now();
@@ -257,18 +255,6 @@ export class RolloutDriver {
       for (const name of dirty) this.#dirty.add(name);
       throw error;
     }
-  }
-
-  async #keepTargets(names: ReadonlySet<string>): Promise<void> {
-    const { rollouts } = this.#deps;
-    await rollouts.setTargets(adoptions(names, this.#deps, baseRevision(rollouts.head)));
-    await rollouts.setTargets(
-      proofs(
-        names,
-        this.#deps,
-        rollouts.current.findLast(({ isPartial }) => !isPartial),
-      ),
-    );
   }
 
   /** A rollout that has ended only needs attention if a node that it left behind has changed. */
@@ -292,6 +278,9 @@ export class RolloutDriver {
         return;
       }
       await rollouts.put(this.#inTurn(present, next, observation.at));
+      // Its entries in their targets may be settled now.
+      if (isRolloutEnded(next.state.status) && !isRolloutEnded(present.status))
+        for (const { node } of next.state.nodes) this.#changed(node);
       // Changes that arrived in the meantime get their own turn, together with those that follow until then.
       if (this.#dirty.size > 0) return;
     }
@@ -326,32 +315,20 @@ export class RolloutDriver {
     const { manifests, nodes, targets, clocks } = this.#deps;
     const { revision, policy, services } = state;
     if (state.queued) return { state, observation: { at: clocks().at, nodes: new Map() } };
-    const previous = new Map(state.nodes.map((node) => [node.node, node.previous]));
-    // The step that adds a node to the rollout can also start it, so it must know the services that it leaves.
-    for (const { name } of nodes.places()) {
-      if (!previous.has(name)) previous.set(name, previousOf(state, name, targets.get(name)?.good ?? 0));
-    }
-    const before = state.isPartial
-      ? targets.all.flatMap((target) =>
-          services.map((name) => revisionBefore(target, name, revision, targets.head)),
-        )
-      : previous.values();
+    const before = [undefined, ...targets.all].flatMap((target) =>
+      services.map((name) => rollbackRevision(target, name, revision, targets.good)),
+    );
     for (const needed of new Set([revision, state.from, ...before])) await manifests.prepare(needed);
     const watch = await this.#deps.watcher?.of(state);
     const migrated =
       (await this.#deps.migrated?.(state.from, revision))?.filter((name) => services.includes(name)) ?? [];
     const { ranks, instances, touched } = this.#changeOf(state);
-    const back = (name: string): number => previous.get(name) ?? 0;
-    const isCounted = policy.maxUnavailable !== null;
-    const owner = { ...state, isLimited: policy.only !== undefined };
     const query = {
-      revision,
-      owner,
+      owner: state,
       others: othersOf(state, this.#deps.rollouts.current),
-      back,
       ranks,
       instances,
-      touched: isCounted ? touched() : undefined,
+      touched: policy.maxUnavailable === null ? undefined : touched(),
     };
     const observed = this.#looking(() => nodes.observe(query));
     const clock = clocks();

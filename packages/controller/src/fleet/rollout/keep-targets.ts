@@ -1,55 +1,92 @@
-import { ShoalError } from '@shoal/common';
-import type { Manifests } from '../../records/manifests/manifests.js';
+import { ShoalError, serviceHash } from '@shoal/common';
+import type { Manifests, NodePlace } from '../../records/manifests/manifests.js';
+import { entryAt } from '../../records/manifests/mixed-manifests.js';
 import type { Nodes } from '../nodes/nodes.js';
-import type { Target, TargetChange, Targets } from '../nodes/targets.js';
+import { isSettled } from '../nodes/report.js';
+import { firstTarget } from '../nodes/service-targets.js';
+import type { ServiceTarget, Target, TargetSources } from '../nodes/targets.js';
 import { desiredManifest } from '../nodes/targets.js';
-import type { RolloutState } from './state.js';
+import type { ServiceVersions } from './service-versions.js';
 
-export interface TargetSources {
+export interface KeepTargetsDeps extends TargetSources {
   readonly nodes: Pick<Nodes, 'place' | 'measured'>;
-  readonly targets: Targets;
-  readonly manifests: Pick<Manifests, 'mixed'>;
+  readonly manifests: Pick<Manifests, 'at' | 'mixed'>;
 }
 
-/** Targets for nodes that have none because they enrolled recently: the active revision. */
-export function adoptions(
+/** The changes of these nodes' targets that no rollout makes: a new node gets one, and settled entries are removed. */
+export function keptTargets(
   names: Iterable<string>,
-  { nodes, targets }: TargetSources,
-  active: number,
-): TargetChange[] {
-  if (active === 0) return [];
-  const changes: TargetChange[] = [];
-  for (const node of names) {
-    if (nodes.place(node) === undefined || targets.get(node) !== undefined) continue;
-    changes.push({ node, revision: active, good: 0, attempt: 1, undo: false });
-  }
-  return changes;
-}
-
-/** Marks targets as good once nodes run them. Nodes that the rollout is changing are left to the rollout. */
-export function proofs(
-  names: Iterable<string>,
-  { nodes, targets, manifests }: TargetSources,
-  rollout: RolloutState | undefined,
+  versions: ServiceVersions,
+  deps: KeepTargetsDeps,
 ): Target[] {
-  const unproven = [...names].filter((name) => {
-    const target = targets.get(name);
-    return target !== undefined && target.good !== target.revision;
+  if (versions.lastSuccess === 0) return [];
+  const running = new Set(versions.running.map(({ revision }) => revision));
+  return [...names].flatMap((node) => {
+    const [place, target] = [deps.nodes.place(node), deps.targets.get(node)];
+    if (place === undefined || target?.suspended) return [];
+    if (target === undefined) return firstTarget(node);
+    const ended = Object.entries(target.services).filter(
+      ([name, entry]) =>
+        !running.has(entry.rollout) && !isLeftover(place, name, entry, versions, deps.manifests),
+    );
+    return withoutSettled(target, ended, (name, entry) => runsEntry(place, name, entry, deps));
   });
-  if (unproven.length === 0) return [];
-  const inProgress = new Set(
-    (rollout?.nodes ?? []).filter(({ status }) => status === 'offered').map(({ node }) => node),
+}
+
+/**
+ * Removes entries that ask for the good version, which the node gets anyway. A node that returns after several rollouts then
+ * changes all their services in one attempt, in the order of their needs. Returns nothing if the target stays as it is.
+ */
+function withoutSettled(
+  target: Target,
+  entries: readonly (readonly [string, ServiceTarget])[],
+  runs: (service: string, entry: ServiceTarget) => boolean,
+): Target[] {
+  // A rollback skips tasks and the gate, so its entry is needed until the node is back.
+  const settled = new Map(entries.filter(([name, entry]) => !entry.undo || runs(name, entry)));
+  if (settled.size === 0) return [];
+  const open = [...settled].flatMap(([name, entry]) => (runs(name, entry) ? [] : entry.attempt));
+  const services = Object.fromEntries(Object.entries(target.services).filter(([name]) => !settled.has(name)));
+  return [{ ...target, services, restAttempt: Math.max(target.restAttempt, ...open) }];
+}
+
+/** Whether the entry keeps the node from the service's good version. */
+export function isLeftover(
+  place: NodePlace,
+  service: string,
+  { revision, keepOut }: ServiceTarget,
+  versions: ServiceVersions,
+  manifests: Pick<Manifests, 'at'>,
+): boolean {
+  const [own, good] = [revision, versions.goodOf(service)].map((one) =>
+    hashAt(place, service, one, manifests),
   );
-  const changes: Target[] = [];
-  for (const node of unproven) {
-    const target = targets.get(node);
-    const place = nodes.place(node);
-    if (target === undefined || place === undefined || inProgress.has(node)) continue;
-    const compiled = desiredManifest(place, { targets, manifests });
-    if (compiled === undefined || ShoalError.is(compiled)) continue;
-    if (nodes.measured(node)?.runningHash !== compiled.hash) continue;
-    const { revision, attempt, undo = false, services } = target;
-    changes.push({ node, revision, good: revision, attempt, undo, ...(services && { services }) });
+  return own !== good || keepOut?.includes(service) === true;
+}
+
+function runsEntry(
+  place: NodePlace,
+  service: string,
+  { revision }: ServiceTarget,
+  deps: KeepTargetsDeps,
+): boolean {
+  const measured = deps.nodes.measured(place.name);
+  if (measured === null) return false;
+  if (measured.changes === undefined) {
+    const desired = desiredManifest(place, deps);
+    return !ShoalError.is(desired) && measured.runningHash === desired?.hash;
   }
-  return changes;
+  const change = measured.changes.find((one) => one.service === service);
+  const isQuiet = change === undefined || (isSettled(change) && change.failed?.failure.undone !== false);
+  const running = change?.runningHash ?? serviceHash(undefined);
+  return isQuiet && running === hashAt(place, service, revision, deps.manifests);
+}
+
+function hashAt(
+  place: NodePlace,
+  service: string,
+  revision: number,
+  manifests: Pick<Manifests, 'at'>,
+): string {
+  return serviceHash(entryAt(manifests.at(place, revision), service));
 }

@@ -13,9 +13,9 @@ import type { Observation, RolloutNode, RolloutState } from './state.js';
 
 export interface LookAheadDeps {
   readonly driver: Pick<RolloutDriver, 'onWaiting'>;
-  readonly manifests: Pick<Manifests, 'at' | 'mixed' | 'sign' | 'spec'>;
+  readonly manifests: Pick<Manifests, 'mixed' | 'sign' | 'spec'>;
   readonly rollouts: Pick<Rollouts, 'find'>;
-  readonly targets: Pick<Targets, 'get' | 'exceptionsOf' | 'head'>;
+  readonly targets: Pick<Targets, 'get' | 'good'>;
   readonly nodes: Pick<Nodes, 'place' | 'measured' | 'connection' | 'offers'>;
   readonly certificateDelivery: Pick<CertificateDelivery, 'dryRun'>;
   readonly logger: Logger;
@@ -50,8 +50,8 @@ export function lookAhead(deps: LookAheadDeps): void {
 }
 
 async function ask(
-  { node, previous }: RolloutNode,
-  { revision, isPartial, services }: RolloutState,
+  { node }: RolloutNode,
+  { revision, services }: RolloutState,
   deps: LookAheadDeps,
 ): Promise<void> {
   const { manifests, nodes, certificateDelivery } = deps;
@@ -59,9 +59,8 @@ async function ask(
   const place = nodes.place(node);
   const spec = manifests.spec(revision);
   if (session === null || session.needsUpgrade || place === undefined || spec === undefined) return;
-  const [before, next] = isPartial
-    ? [desiredManifest(place, deps), manifestWith(place, services, () => revision, deps)]
-    : [manifests.at(place, previous), manifests.at(place, revision)];
+  const before = desiredManifest(place, deps);
+  const next = manifestWith(place, Object.fromEntries(services.map((name) => [name, revision])), deps);
   if (next === undefined || ShoalError.is(next)) return;
   const { manifest } = next;
   // An agent doesn't fetch ahead for a revision below one that it has been offered.

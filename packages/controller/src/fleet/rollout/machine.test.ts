@@ -338,7 +338,7 @@ t.test('a cluster without nodes, and nodes that already run the content, need no
 t.test('nodes that enroll join the queue, nodes that are removed leave it', async (t) => {
   const world = worldOf('a', 'b');
   let state = world.begin();
-  world.add('c', { running: '', good: 0 });
+  world.add('c', { running: '' });
   world.nodes.delete('a');
   state = world.settle(state);
   t.same(statuses(state), { b: 'offered', c: 'pending' });
@@ -384,34 +384,14 @@ t.test('a superseded rollout ends, and the next one starts with the node in prog
   world.runs('a');
   state = world.settle(state);
   world.change('b', { settled: false });
-  const { state: old } = supersede(state, 5000);
+  const old = supersede(state, 5000);
   t.match(old, { status: 'superseded', endedAt: 5000 });
   t.same(statuses(old), { a: 'succeeded', b: 'offered', c: 'untouched' });
   t.equal(world.settle(old), old);
-  t.equal(supersede(old, 6000).state, old, 'once');
   for (const name of ['a', 'b', 'c']) world.change(name, { hash: `third-${name}` });
   const all = policyOf({ strategy: 'all-at-once', maxUnavailable: 1 });
   const other = world.settle(beginRollout({ revision: 3, from: 1, at: 6000, policy: all }));
   t.same(statuses(other), { a: 'pending', b: 'offered', c: 'pending' });
-});
-
-t.test('a rollout that is superseded during its undo passes on the revisions to restore', async (t) => {
-  const world = worldOf('a', 'b', 'c', 'd');
-  let state = world.begin({ strategy: 'batches', batch: 2, maxUnavailable: 2 });
-  world.runs('a', 'b');
-  state = world.settle(state);
-  for (const name of ['a', 'b']) world.change(name, { good: 2 });
-  world.fails('c');
-  state = world.settle(state);
-  t.same(statuses(state), { a: 'undoing', b: 'undoing', c: 'failed', d: 'undoing' });
-  const { carried } = supersede(state, 5000);
-  t.same(carried, { a: 1, b: 1, d: 1 });
-  const next = beginRollout({ revision: 3, from: 1, at: 6000, policy: policyOf(), carried });
-  t.same(
-    world.settle(next).nodes.map(({ previous }) => previous),
-    [1, 1, 1, 1],
-  );
-  t.same(supersede(next, 7000).carried, carried, 'even through a rollout that changed no node');
 });
 
 t.test(

@@ -20,25 +20,9 @@ import {
 } from './state.js';
 import { advanceUndo, beginUndo, judgeUndoing, previousTarget } from './undo.js';
 
-/**
- * Ends a rollout that a newer revision replaces. Nodes keep their current targets.
- *
- * `carried`: earlier revisions of nodes that were waiting to be undone. They return to these if the newer
- * rollout fails.
- */
-export function supersede(
-  state: RolloutState,
-  at: number,
-): { readonly state: RolloutState; readonly carried: Readonly<Record<string, number>> } {
-  if (isRolloutEnded(state.status)) return { state, carried: {} };
-  const isCarried = ({ node, status }: RolloutNode): boolean =>
-    status === 'undoing' || (status !== 'succeeded' && state.carried[node] !== undefined);
-  const carried =
-    state.batches === 0
-      ? state.carried
-      : Object.fromEntries(state.nodes.filter(isCarried).map(({ node, previous }) => [node, previous]));
-  const nodes = withoutTurn(state.nodes);
-  return { state: { ...state, status: 'superseded', endedAt: at, waits: '', nodes }, carried };
+/** Ends a rollout that a newer revision replaces. Nodes keep their current targets. */
+export function supersede(state: RolloutState, at: number): RolloutState {
+  return { ...state, status: 'superseded', endedAt: at, waits: '', nodes: withoutTurn(state.nodes) };
 }
 
 /**

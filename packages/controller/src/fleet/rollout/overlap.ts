@@ -1,8 +1,9 @@
 import { isDeepStrictEqual } from 'node:util';
 import { isRolloutEnded, listed } from '@shoal/common';
+import { settingsUnit } from '../../records/manifests/cluster-settings.js';
 import type { OtherRollout } from '../nodes/observed-node.js';
 import type { RolloutState } from './state.js';
-import { isAwaitingTurn, isInProgress, isWaiting } from './state.js';
+import { isAwaitingTurn, isInProgress, isWaiting, unitsOf } from './state.js';
 
 /** How many changes can wait for their turn. */
 export const longestQueue: number = 100;
@@ -20,7 +21,16 @@ export function sharedServices(
   return one.services.filter((name) => other.services.includes(name));
 }
 
-export function covers(newer: Pick<RolloutState, 'services'>, older: RolloutState): boolean {
+/** The same, with the cluster's settings. */
+export function sharedUnits(one: RolloutState, other: RolloutState): string[] {
+  return sharedServices({ services: unitsOf(one) }, { services: unitsOf(other) });
+}
+
+/** Whether the newer rollout changes all services of the older one. */
+export function covers(
+  newer: Pick<RolloutState, 'services'>,
+  older: Pick<RolloutState, 'services'>,
+): boolean {
   return sharedServices(newer, older).length === older.services.length;
 }
 
@@ -76,11 +86,11 @@ export interface Turn {
   readonly waits: string;
 }
 
-/** Decides whether a partial rollout starts or waits. `limit`: see `apply.parallelRollouts`. */
+/** Decides whether a rollout starts or waits. `limit`: see `apply.parallelRollouts`. */
 export function turnOf(next: RolloutState, current: readonly RolloutState[], limit: number): Turn {
   const running = current.filter(({ status }) => !isRolloutEnded(status));
   const others = running.filter((one) => one !== next && (!one.queued || one.revision < next.revision));
-  const overlapping = others.filter((one) => sharedServices(next, one).length > 0);
+  const overlapping = others.filter((one) => sharedUnits(next, one).length > 0);
   // A rollback comes first, so that the next one knows what to return to.
   const replaces = overlapping.filter((one) => covers(next, one) && isWanted(one));
   const rest = others.filter((one) => !replaces.includes(one));
@@ -90,7 +100,9 @@ export function turnOf(next: RolloutState, current: readonly RolloutState[], lim
     waits: queuedBehind(found, why),
   });
   const sharing = rest.filter((one) => overlapping.includes(one));
-  const shared = new Set(sharing.flatMap((one) => sharedServices(next, one)));
+  const shared = new Set(sharing.flatMap((one) => sharedUnits(next, one)));
+  if (shared.delete(settingsUnit) && shared.size === 0)
+    return waitFor(sharing, "both change the cluster's settings");
   if (sharing.length > 0)
     return waitFor(
       sharing,
@@ -137,7 +149,7 @@ export function staysCurrent(state: RolloutState, started: RolloutState): boolea
   if (status !== 'succeeded') return !(undone && isDealtWith);
   const isWatched = watch?.status === 'watching' || watch?.status === 'alerted';
   const isLate = nodes.some((node) => node.batch > 0 && node.status !== 'succeeded');
-  return isWatched || (isLate && started.isPartial === true) || (policy.isUndo === true && !isDealtWith);
+  return isWatched || isLate || (policy.isUndo === true && !isDealtWith);
 }
 
 /** Whether `next` has a value that `undone` had changed in `before`. */

@@ -52,16 +52,17 @@ export function waitHint({ status, revision }: RolloutState): string {
     : `Wait for it: shoal rollout watch --revision ${revision}`;
 }
 
-/** The command that returns a rollout's services to a revision. Beside other rollouts, it leaves their services alone. */
+/** The command that returns what a rollout owns to a revision. It names the services, because others may have changed since. */
 export function restoreCommand(
-  { isPartial, policy, from, migrated = [], services }: RolloutState,
+  { from, migrated = [], services, settings }: RolloutState,
   revision: number,
 ): string {
-  const passesMigration = revision === from && migrated.length > 0;
-  const names = isPartial || policy.only || passesMigration ? services : [];
-  const flags = names.map((name) => ` --service ${name}`).join('');
-  const passes = flags !== '' && passesMigration;
-  return `shoal revision restore ${revision}${flags}${passes ? ' --past-migrations' : ''}`;
+  const flags = [
+    ...services.map((name) => `--service ${name}`),
+    ...(settings ? ['--settings'] : []),
+    ...(revision === from && migrated.length > 0 ? ['--past-migrations'] : []),
+  ];
+  return ['shoal revision restore', revision, ...flags].join(' ');
 }
 
 function refuse(state: RolloutState, cause: ErrorReason, why: string, hint: string): ShoalError {

@@ -1,9 +1,9 @@
 import { setTimeout as pause } from 'node:timers/promises';
-import type { SerialQueue } from '@shoal/common';
+import { isRolloutEnded, type SerialQueue } from '@shoal/common';
 import { isSettled } from '../nodes/report.js';
-import { lastAttempt } from '../nodes/service-targets.js';
-import type { TargetSources } from './keep-targets.js';
+import type { KeepTargetsDeps } from './keep-targets.js';
 import type { Rollouts } from './rollouts.js';
+import type { RolloutState } from './state.js';
 
 /** How long the node has to report its new attempt, ms. */
 const reportMs = 8000;
@@ -19,7 +19,7 @@ export async function retryNode(
     targets,
     rollouts,
     queue,
-  }: TargetSources & { readonly rollouts: Rollouts; readonly queue: SerialQueue },
+  }: KeepTargetsDeps & { readonly rollouts: Rollouts; readonly queue: SerialQueue },
   isStopped: () => boolean,
 ): Promise<boolean> {
   const failsBefore = (attempt: number): boolean => {
@@ -30,17 +30,27 @@ export async function retryNode(
     const target = targets.get(name);
     if (
       target === undefined ||
-      [...rollouts.running, rollouts.newest].some((one) => one?.nodes.some(({ node }) => node === name))
+      rollouts.current.some((one) => isInCharge(one, name, rollouts.versions.latest))
     )
       return undefined;
     if (!failsBefore(Number.POSITIVE_INFINITY)) return undefined;
     // A host that was a node before may have counted further than its new target.
-    const next = Math.max(lastAttempt(target), nodes.measured(name)?.failed?.attempt ?? 0) + 1;
-    await rollouts.setTargets([{ undo: false, ...target, attempt: next }]);
+    const next = Math.max(target.attempt, nodes.measured(name)?.failed?.attempt ?? 0) + 1;
+    const entries = Object.entries(target.services).map(([service, entry]) => [
+      service,
+      { ...entry, attempt: next },
+    ]);
+    await rollouts.setTargets([
+      { ...target, services: Object.fromEntries(entries), attempt: next, restAttempt: next },
+    ]);
     return next;
   });
   if (attempt === undefined) return false;
   const deadline = performance.now() + reportMs;
   while (failsBefore(attempt) && !isStopped() && performance.now() < deadline) await pause(50);
   return true;
+}
+
+function isInCharge({ revision, status, nodes }: RolloutState, name: string, latest: number): boolean {
+  return (revision === latest || !isRolloutEnded(status)) && nodes.some(({ node }) => node === name);
 }

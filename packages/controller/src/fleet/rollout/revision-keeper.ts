@@ -21,7 +21,7 @@ const everyMs = 600_000;
 export interface RevisionKeeperDeps {
   readonly store: Store;
   readonly manifests: Pick<Manifests, 'evict' | 'forget'>;
-  readonly rollouts: Pick<Rollouts, 'head' | 'current' | 'onCommit'>;
+  readonly rollouts: Pick<Rollouts, 'versions' | 'current' | 'onCommit'>;
   readonly nodes: Pick<Nodes, 'places' | 'measured'>;
   readonly targets: Pick<Targets, 'get'>;
   readonly stepEvents: Pick<StepEvents, 'flush'>;
@@ -75,8 +75,7 @@ export class RevisionKeeper {
   #needed(): ReadonlySet<number> {
     const { rollouts, nodes, targets } = this.#deps;
     return neededRevisions({
-      head: rollouts.head,
-      current: rollouts.current,
+      versions: rollouts.versions,
       nodes: nodes
         .places()
         .map(({ name }) => ({ target: targets.get(name), running: nodes.measured(name)?.runningRevision })),

@@ -1,6 +1,6 @@
 import t from 'tap';
 import { expiredRevisions, neededRevisions } from './revision-retention.js';
-import type { RolloutNode } from './state.js';
+import type { RolloutState } from './state.js';
 
 const stored = [1, 2, 3, ...Array.from({ length: 10 }, (_, index) => 500 + index)].map((revision) => ({
   revision,
@@ -16,13 +16,30 @@ t.test('revisions over either limit expire, but never the ten newest', async (t)
 });
 
 t.test('what nodes run, and what a rollout or its undo uses, is needed', async (t) => {
+  const entry = { good: 8, rollout: 7, attempt: 1, undo: false };
   const needed = neededRevisions({
-    head: { latest: 1, active: 2 },
-    current: [
-      { revision: 1, from: 3, carried: { a: 4 }, nodes: [{ previous: 5 }, { previous: 0 }] as RolloutNode[] },
-    ],
+    versions: {
+      latest: 1,
+      goodRevisions: [2],
+      rollouts: [
+        {
+          revision: 1,
+          from: 3,
+          buildsOn: [4],
+          nodes: [{ previous: 5 }, { previous: 0 }],
+        } as unknown as RolloutState,
+      ],
+    },
     nodes: [
-      { target: { node: 'a', revision: 6, good: 7, attempt: 1 }, running: 8 },
+      {
+        target: {
+          node: 'a',
+          attempt: 1,
+          restAttempt: 1,
+          services: { web: { ...entry, revision: 7, before: 8 } },
+        },
+        running: 6,
+      },
       { target: undefined, running: undefined },
     ],
   });

@@ -1,35 +1,24 @@
 import { leastRevisions, type RevisionRetentionConfig } from '../../base/config/base-config.js';
-import type { Head } from '../../records/manifests/revisions.js';
+import { revisionsIn } from '../nodes/service-targets.js';
 import type { Target } from '../nodes/targets.js';
+import type { ServiceVersions } from './service-versions.js';
 import type { RolloutState } from './state.js';
 
 /** Everything that refers to revisions. */
 export interface RevisionUsers {
-  readonly head: Head;
-  /** See `Rollouts.current`. Others can't be continued, watched or undone. */
-  readonly current: readonly Pick<RolloutState, 'revision' | 'from' | 'carried' | 'nodes' | 'buildsOn'>[];
+  readonly versions: Pick<ServiceVersions, 'latest' | 'goodRevisions' | 'rollouts'>;
   /** All nodes, also offline ones, with the revision that each reported last. */
   readonly nodes: readonly { readonly target: Target | undefined; readonly running: number | undefined }[];
 }
 
 /** The revisions that nodes run or should run, and those that an undo or a watch would restore. */
-export function neededRevisions({ head, current, nodes }: RevisionUsers): ReadonlySet<number> {
+export function neededRevisions({ versions, nodes }: RevisionUsers): ReadonlySet<number> {
   const all = [
-    head.latest,
-    head.active,
-    head.base,
-    ...Object.values(head.services ?? {}),
-    ...current.flatMap(({ revision, from, carried, buildsOn = [] }) => [
-      revision,
-      from,
-      ...Object.values(carried),
-      ...buildsOn,
-    ]),
-    ...current.flatMap((rollout) => rollout.nodes.map(({ previous }) => previous)),
-    ...nodes.flatMap(({ target }) =>
-      Object.values(target?.services ?? {}).flatMap((one) => [one.revision, one.before]),
-    ),
-    ...nodes.flatMap(({ target, running }) => [target?.revision, target?.good, running]),
+    versions.latest,
+    ...versions.goodRevisions,
+    ...versions.rollouts.flatMap(({ revision, from, buildsOn = [] }) => [revision, from, ...buildsOn]),
+    ...versions.rollouts.flatMap((rollout) => rollout.nodes.map(({ previous }) => previous)),
+    ...nodes.flatMap(({ target, running }) => [running, ...(target ? revisionsIn(target) : [])]),
   ];
   return new Set(all.flatMap((revision) => revision || []));
 }

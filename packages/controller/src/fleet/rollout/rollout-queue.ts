@@ -1,4 +1,5 @@
 import { listed, ShoalError } from '@shoal/common';
+import { unitName } from '../../records/manifests/cluster-settings.js';
 import type { ServiceRevisions } from '../../records/manifests/mixed-manifests.js';
 import { isWanted } from './overlap.js';
 import { states } from './requests.js';
@@ -15,12 +16,11 @@ export interface RolloutQueueDeps {
   readonly clocks: () => ClockReading;
 }
 
-/** Does what follows when a rollout ends or waits: starts queued ones, corrects the spec, and simplifies targets. */
+/** Does what follows when a rollout ends or waits: starts queued ones, and corrects the spec. */
 export class RolloutQueue {
   readonly #deps: RolloutQueueDeps;
-  /** The rollouts' statuses when the spec and the targets were last looked at. */
+  /** The rollouts' statuses when the spec was last looked at. */
   #corrected = '';
-  #simplified = '';
 
   constructor(deps: RolloutQueueDeps) {
     this.#deps = deps;
@@ -36,7 +36,6 @@ export class RolloutQueue {
       if (await (state.queued ? this.#admit(state) : this.#continue(state))) hasChanged = true;
     }
     await this.#correctSpec();
-    await this.#simplifyTargets();
     return hasChanged;
   }
 
@@ -84,31 +83,22 @@ export class RolloutQueue {
     }
   }
 
-  /** Later revisions contain the change of a rollout that has failed, and lack one that is retried. */
+  /**
+   * A revision's text contains the changes of all rollouts that were running when it was written. If one of those fails, the
+   * next edit would bring its change back, and if one is retried, the next edit would lose it. So the controller commits a
+   * revision that has each service in its wanted version. That revision owns nothing, and changes no node.
+   */
   async #correctSpec(): Promise<void> {
     const { rollouts, takeBack } = this.#deps;
-    const key = (): string => JSON.stringify([rollouts.head, rollouts.current.map(isWanted)]);
-    if (this.#corrected === key()) return;
-    if (rollouts.head.base !== undefined || rollouts.current.some(({ isPartial }) => isPartial)) {
-      const services = await rollouts.changes.outdatedIn(rollouts.wanted);
-      const names = Object.entries(services).map(([name, revision]) => `${name} as in revision ${revision}`);
-      if (names.length > 0) await takeBack?.({ services, reason: `keeps ${listed(names, 5)}` });
-    }
+    const key = (): string =>
+      JSON.stringify(rollouts.current.map((one) => [one.revision, isWanted(one), hasFailed(one)]));
+    const { wanted } = rollouts.versions;
+    if (this.#corrected === key() || wanted === 0) return;
+    const services = await rollouts.changes.outdatedIn(wanted);
+    const names = Object.entries(services).map(
+      ([name, revision]) => `${unitName(name)} as in revision ${revision}`,
+    );
+    if (names.length > 0) await takeBack?.({ services, reason: `keeps ${listed(names, 5)}` });
     this.#corrected = key();
-  }
-
-  async #simplifyTargets(): Promise<void> {
-    const { rollouts } = this.#deps;
-    const { head, current, changes } = rollouts;
-    if (rollouts.running.length > 0 || !rollouts.hasExceptions) return;
-    const key = JSON.stringify([head, current.map(({ endedAt }) => endedAt)]);
-    if (
-      key === this.#simplified ||
-      current.some(({ nodes }) => nodes.some(({ status }) => status === 'offered'))
-    )
-      return;
-    const differing = [...Object.keys(await changes.outdatedIn(head.active)), ...(await changes.leftovers())];
-    if (differing.length === 0) await rollouts.dropExceptions();
-    else this.#simplified = key;
   }
 }

@@ -1,4 +1,5 @@
 import {
+  awaitedServices,
   isRolloutEnded,
   type Logger,
   messageOf,
@@ -10,27 +11,30 @@ import {
 import { putJson, type Stored } from '../../base/store/json.js';
 import { keys } from '../../base/store/keys.js';
 import type { Compare, Store, Write } from '../../base/store/store.js';
-import type { RevisionContent } from '../../records/manifests/manifests.js';
+import type { Manifests, RevisionContent } from '../../records/manifests/manifests.js';
 import type { Head, Revisions } from '../../records/manifests/revisions.js';
-import { activeRevision } from '../../records/manifests/revisions.js';
 import type { EventBus } from '../nodes/event-bus.js';
 import type { Nodes } from '../nodes/nodes.js';
 import type { PauseReasons } from '../nodes/pause-reasons.js';
-import { lastAttempt, withChange } from '../nodes/service-targets.js';
-import type { Target } from '../nodes/targets.js';
+import { withChange } from '../nodes/service-targets.js';
+import type { Target, Targets } from '../nodes/targets.js';
 import type { Turn } from './overlap.js';
-import { turnOf, waitsToContinue } from './overlap.js';
-import { placeRollout, withoutBase, withRollout, withSuccess } from './place-rollout.js';
+import { sharedServices, turnOf, waitsToContinue } from './overlap.js';
+import type { Placed } from './place-rollout.js';
+import { placeRollout, withRollout } from './place-rollout.js';
 import type { ServiceChangesDeps } from './service-changes.js';
-import { ServiceChanges, wantedAmong } from './service-changes.js';
+import { ServiceChanges } from './service-changes.js';
+import { ServiceVersions } from './service-versions.js';
 import type { Advance, RolloutState } from './state.js';
-import { beginRollout, withTurn } from './state.js';
+import { beginRollout, owning, unitsOf, withTurn } from './state.js';
 import type { StepEvents } from './step-events.js';
 import { listRollouts, listStatuses, readRollout, rolloutWrites } from './stored.js';
 import { rolloutView } from './view.js';
 
 export interface RolloutsDeps extends ServiceChangesDeps {
   readonly store: Store;
+  readonly manifests: ServiceChangesDeps['manifests'] & Pick<Manifests, 'prepared'>;
+  readonly targets: Targets;
   readonly revisions: Pick<Revisions, 'head' | 'record' | 'view' | 'removal'>;
   readonly nodes: Pick<Nodes, 'targetsChanged' | 'places'>;
   /** How many rollouts change nodes at once. Default: 1. */
@@ -67,12 +71,15 @@ export class Rollouts {
   readonly #deps: RolloutsDeps;
   readonly #listeners: (() => void)[] = [];
   readonly changes: ServiceChanges;
+  #head: Head = { latest: 0, active: 0 };
+  #versions: ServiceVersions;
   /** By revision, oldest first. */
   #current = new Map<number, Stored<RolloutState>>();
 
   constructor(deps: RolloutsDeps) {
     this.#deps = deps;
-    this.changes = new ServiceChanges(deps, this);
+    this.#versions = new ServiceVersions(this.#head, [], deps);
+    this.changes = new ServiceChanges(deps, () => this.#versions);
     const publishWaiting = (): void => {
       for (const state of this.running) this.#publish(state);
     };
@@ -82,14 +89,21 @@ export class Rollouts {
 
   /** Reads the current rollouts. */
   async open(): Promise<void> {
-    const { store, revisions, targets } = this.#deps;
+    const { store, revisions } = this.#deps;
     const head = (await revisions.head()).value;
     const current = new Map<number, Stored<RolloutState>>();
     for (const revision of [...(head.open ?? []), head.latest]) {
       const stored = await readRollout(store, revision);
       if (stored !== undefined) current.set(revision, stored);
     }
-    [this.#current, targets.head] = [current, head];
+    this.#remember(head, current);
+    for (const revision of this.#versions.goodRevisions) await this.#deps.manifests.prepare(revision);
+  }
+
+  #remember(head: Head, current: Map<number, Stored<RolloutState>>): void {
+    [this.#head, this.#current, this.#deps.targets.good] = [head, current, head];
+    const states = [...current.values()].map(({ value }) => value);
+    this.#versions = new ServiceVersions(head, states, this.#deps);
   }
 
   /** Reads them again, and notifies subscribers. */
@@ -101,26 +115,26 @@ export class Rollouts {
     }
   }
 
-  /** Those that run or wait, the newest, and ended ones that can still be retried, undone or watched. Oldest first. */
+  /** The answers for each service at this moment. */
+  get versions(): ServiceVersions {
+    return this.#versions;
+  }
+
+  /** See `ServiceVersions.rollouts`. */
   get current(): readonly RolloutState[] {
-    return [...this.#current.values()].map(({ value }) => value);
+    return this.#versions.rollouts;
   }
 
   /** Those that haven't ended, also queued ones. Oldest first. */
   get running(): readonly RolloutState[] {
-    return this.current.filter(({ status }) => !isRolloutEnded(status));
-  }
-
-  /** That of the highest revision; undefined if there is none. */
-  get newest(): RolloutState | undefined {
-    return this.find(this.head.latest);
+    return this.#versions.running;
   }
 
   /** For fields and commands that know only one rollout. A correction of the spec doesn't hide the failure before it. */
   get shown(): RolloutState | undefined {
     const all = this.current.filter(({ policy }) => !policy.isCorrection);
     const running = all.filter(({ status }) => !isRolloutEnded(status));
-    return running.findLast(({ queued }) => !queued) ?? running.at(-1) ?? all.at(-1) ?? this.newest;
+    return running.findLast(({ queued }) => !queued) ?? running.at(-1) ?? all.at(-1) ?? this.current.at(-1);
   }
 
   /** Undefined unless it is current. */
@@ -132,42 +146,24 @@ export class Rollouts {
     return this.find(revision) ?? (await readRollout(this.#deps.store, revision))?.value;
   }
 
-  /** The current rollout that has last changed a service. */
-  ownerOf(service: string): RolloutState | undefined {
-    return this.current.findLast(({ services, queued }) => !queued && services?.includes(service));
-  }
-
-  /** A revision that has the service as it last succeeded. */
-  activeOf(service: string): number {
-    return activeRevision(this.head, service);
-  }
-
-  /** The revision whose spec runs or is being rolled out; 0: none. */
-  get wanted(): number {
-    return wantedAmong(this);
-  }
-
-  get hasExceptions(): boolean {
-    return this.#deps.targets.hasExceptions;
-  }
-
   /** The services that the rollout of this content would change. */
   async ownership(content: RevisionContent, only?: readonly string[]): Promise<readonly string[]> {
-    return (await this.changes.ownership(content, only)).services;
+    return owning(await this.changes.ownership(content, only)).services;
   }
 
   /** A rollout as operations return it. */
   view(state: RolloutState): RolloutView {
-    const newest = this.#current.has(state.revision) ? state.revision : this.head.latest;
-    return rolloutView(state, newest, this.#deps.holds?.isHeld);
+    const { latest } = this.#head;
+    const view = rolloutView(
+      state,
+      this.#current.has(state.revision) ? state.revision : latest,
+      this.#deps.holds?.isHeld,
+    );
+    return state.revision === latest && state.from === latest - 1 ? view : { ...view, isPartial: true };
   }
 
   #publish(state: RolloutState): void {
     this.#deps.events.publish(() => ({ type: 'rollout', rollout: this.view(state) }));
-  }
-
-  get head(): Head {
-    return this.#deps.targets.head;
   }
 
   /**
@@ -195,26 +191,46 @@ export class Rollouts {
   }
 
   /**
-   * Commits a revision with its rollout, which starts, replaces another one, or is queued. `head`: the head that was read;
+   * Commits a revision with its rollout, which starts, replaces another one, or is queued.
    * `together`: the revision's own keys, and more conditions.
    * @throws ShoalError `conflict` if another commit came first, `resource_exhausted` if the queue is full
    */
   async commit(
     begun: RolloutState,
     content: RevisionContent,
-    head: Stored<Head>,
     together: Pick<Transition, 'writes' | 'compare' | 'committed'>,
   ): Promise<void> {
-    const { state, replaces } = await placeRollout(begun, content, this, this.#deps);
-    if (!state.policy.isCorrection) this.checkStart(state);
+    const placed = begun.policy.isCorrection
+      ? { state: begun, replaces: [] }
+      : await this.#place(begun, content);
+    const head = await this.#deps.revisions.head();
     const compare = [...(together.compare ?? []), { key: keys.head, modRevision: head.modRevision }];
-    if (
-      !(await this.#store({ ...together, compare, ...withRollout(this, state, replaces, begun.startedAt) }))
-    )
+    const transition = withRollout(this.#head, this.current, placed, begun.startedAt);
+    if (head.value.latest >= begun.revision || !(await this.#store({ ...together, compare, ...transition })))
       throw new ShoalError('revision-race', 'Another revision was committed at the same time', {
         hint: 'Check it, then try again: shoal revision ls',
       });
     for (const listener of this.#listeners) listener();
+  }
+
+  /** Decides what a new rollout owns, where it starts from, and whether it has to wait. */
+  async #place(begun: RolloutState, content: RevisionContent): Promise<Placed> {
+    const { changes, versions } = this;
+    const { revision, policy } = begun;
+    const units = [
+      ...(await changes.ownership(content, policy.only)),
+      ...(await changes.withoutVersion(content)),
+    ];
+    const own = owning(units);
+    // The watch's undo starts from the revision that went bad.
+    const bad = this.current.findLast(
+      (one) => policy.isUndo && one.watch && sharedServices(one, own).length > 0,
+    );
+    const from = bad?.revision ?? (await changes.before(units, revision));
+    const needs = awaitedServices(own.services, [content, versions.goodContent ?? content]);
+    const placed = placeRollout({ ...begun, ...own, from, needs }, versions, this.#deps.limit ?? 1);
+    this.checkStart(placed.state);
+    return placed;
   }
 
   /** Whether a queued rollout can start now. It can if `waits` is empty. */
@@ -245,16 +261,11 @@ export class Rollouts {
 
   /** Starts a queued rollout. Its deadline counts from now. */
   async start(queued: RolloutState, replaces: readonly RolloutState[], at: number): Promise<void> {
-    const { revision, policy, services, needs = [], startedAt } = queued;
-    const from = policy.isUndo ? queued.from : await this.changes.before(services, revision);
-    const state = {
-      ...beginRollout({ revision, from, at, policy }),
-      services,
-      needs,
-      startedAt,
-      isPartial: true,
-    } as const;
-    await this.#mustStore(withRollout(this, state, replaces, at), revision);
+    const { revision, policy, needs = [], startedAt } = queued;
+    const units = unitsOf(queued);
+    const from = policy.isUndo ? queued.from : await this.changes.before(units, revision);
+    const state = { ...beginRollout({ revision, from, at, policy }), ...owning(units), needs, startedAt };
+    await this.#mustStore(withRollout(this.#head, this.current, { state, replaces }, at), revision);
   }
 
   /** Called after each commit. Listeners must not throw. */
@@ -266,32 +277,13 @@ export class Rollouts {
   async put({ state, targets: changes }: Advance, writes: readonly Write[] = []): Promise<void> {
     const before = this.find(state.revision);
     if (before === undefined) throw noRollout(state.revision);
-    const succeeds = state.status === 'succeeded' && before.status !== 'succeeded';
-    const targets = changes.map((change) => {
-      const limited = state.policy.only ? ({ ...change, onlyChanged: true } as const) : change;
-      return withChange(this.#deps.targets.get(change.node), limited, state, this.head);
-    });
-    await this.#mustStore(
-      { states: [state], targets, writes, ...(succeeds && { head: withSuccess(this.head, state) }) },
-      state.revision,
+    const targets = changes.map((change) =>
+      withChange(this.#deps.targets.get(change.node), change, state, this.#head),
     );
-  }
-
-  /** Gives all nodes the active revision as their only target. Call it when that changes no service. */
-  async dropExceptions(): Promise<void> {
-    const { base: _base, services: _services, ...head } = this.head;
-    const { active: revision } = head;
-    const targets = this.#deps.targets.all
-      .filter((target) => target.services !== undefined || target.revision !== revision)
-      .map((target) => ({
-        node: target.node,
-        revision,
-        good: target.good && revision,
-        attempt: lastAttempt(target),
-        undo: false,
-        onlyChanged: true as const,
-      }));
-    await this.#mustStore({ head, targets, states: withoutBase(this.current) }, revision);
+    const succeeds = state.status === 'succeeded' && before.status !== 'succeeded';
+    const { services: _, ...rest } = this.#head;
+    const head = succeeds ? { ...rest, ...(await this.changes.goodAfter(state)) } : undefined;
+    await this.#mustStore({ states: [state], targets, writes, ...(head && { head }) }, state.revision);
   }
 
   /** Stores targets that aren't part of a rollout, then acts on them. */
@@ -317,9 +309,9 @@ export class Rollouts {
     committed,
   }: Transition): Promise<boolean> {
     const { store, manifests, nodes } = this.#deps;
-    const [before, wasActive] = [this.#current, this.head.active];
-    const revisions = targets.flatMap((one) =>
-      [one, ...Object.values(one.services ?? {})].map(({ revision }) => revision),
+    const [before, was] = [this.#current, this.#head];
+    const revisions = targets.flatMap(({ services }) =>
+      Object.values(services).map(({ revision }) => revision),
     );
     for (const revision of new Set(revisions)) await manifests.prepare(revision);
     const known = states.flatMap(({ revision }) => before.get(revision) ?? []);
@@ -340,17 +332,23 @@ export class Rollouts {
       return false;
     }
     committed?.();
-    this.#deps.targets.head = head ?? this.head;
     const all = new Map([
       ...before,
       ...states.map((value) => [value.revision, { value, modRevision: result.revision }] as const),
     ]);
-    const { latest, open = [] } = this.head;
-    this.#current = new Map([...all].filter(([revision]) => revision === latest || open.includes(revision)));
+    const { latest, open = [], active, services } = head ?? was;
+    this.#remember(
+      head ?? was,
+      new Map([...all].filter(([revision]) => revision === latest || open.includes(revision))),
+    );
     this.#deps.targets.stored(targets);
-    await nodes.targetsChanged(targets.map(({ node }) => node));
+    // Each target falls back on the good versions.
+    const isNewGood = active !== was.active || services !== was.services;
+    await nodes.targetsChanged(
+      isNewGood ? nodes.places().map(({ name }) => name) : targets.map(({ node }) => node),
+    );
     await this.#announce(before, states);
-    if (wasActive !== this.head.active && wasActive !== 0) await this.#publishRevision(wasActive);
+    if (active !== was.active && was.active !== 0) await this.#publishRevision(was.active);
     return true;
   }
 

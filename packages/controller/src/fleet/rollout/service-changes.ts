@@ -1,78 +1,75 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { Spec } from '@shoal/common';
-import { dependenciesOf, isRolloutEnded, ShoalError } from '@shoal/common';
+import { dependenciesOf, type ShoalError, serviceHash } from '@shoal/common';
+import { settingsOf, settingsUnit } from '../../records/manifests/cluster-settings.js';
 import type { CompiledManifest } from '../../records/manifests/compiler.js';
 import type { Manifests, NodePlace, RevisionContent } from '../../records/manifests/manifests.js';
-import type { ServiceRevisions } from '../../records/manifests/mixed-manifests.js';
-import type { Head } from '../../records/manifests/revisions.js';
-import { activeRevision, baseRevision } from '../../records/manifests/revisions.js';
+import { entryAt, type ServiceRevisions } from '../../records/manifests/mixed-manifests.js';
+import type { GoodVersions } from '../../records/manifests/revisions.js';
 import type { Nodes } from '../nodes/nodes.js';
-import { entryOf, keptOut } from '../nodes/service-targets.js';
+import { entryOf } from '../nodes/service-targets.js';
 import type { Targets } from '../nodes/targets.js';
-import { desiredManifest } from '../nodes/targets.js';
 import { touchedServices } from './change-summary.js';
-import { bringsBack, isWanted, sharedServices } from './overlap.js';
+import { isLeftover } from './keep-targets.js';
+import { bringsBack, isWanted, sharedUnits } from './overlap.js';
+import type { ServiceVersions } from './service-versions.js';
 import type { RolloutState } from './state.js';
-import { hasFailed } from './state.js';
+import { hasFailed, unitsOf } from './state.js';
 
 export interface ServiceChangesDeps {
-  readonly manifests: Pick<Manifests, 'prepare' | 'content' | 'compiler' | 'at' | 'mixed' | 'spec'>;
+  readonly manifests: Pick<Manifests, 'prepare' | 'content' | 'compiler' | 'at' | 'spec'>;
   readonly nodes: Pick<Nodes, 'places'>;
-  readonly targets: Targets;
-}
-
-/** The rollouts that matter now. */
-export interface RolloutSet {
-  readonly head: Head;
-  /** Oldest first. */
-  readonly current: readonly RolloutState[];
+  readonly targets: Pick<Targets, 'get' | 'all' | 'revisions'>;
 }
 
 /** A spec with its manifests. */
 interface Version {
-  readonly services: Spec['services'];
+  readonly spec: Spec | undefined;
   readonly at: (place: NodePlace) => CompiledManifest | ShoalError | undefined;
 }
 
-/** Finds out which services a revision changes, given what runs and what is being rolled out. */
+/**
+ * Finds out which services a revision changes, given what runs and what is being rolled out. The cluster's settings count as
+ * one more service here: see `settingsUnit`.
+ */
 export class ServiceChanges {
   readonly #deps: ServiceChangesDeps;
-  readonly #rollouts: RolloutSet;
+  readonly #versions: () => ServiceVersions;
 
-  constructor(deps: ServiceChangesDeps, rollouts: RolloutSet) {
+  constructor(deps: ServiceChangesDeps, versions: () => ServiceVersions) {
     this.#deps = deps;
-    this.#rollouts = rollouts;
+    this.#versions = versions;
   }
 
   /**
-   * The services that a new revision's rollout would own. `only`: see `Policy`. `isWhole`: all other services are already
-   * as the revision has them.
+   * What a new revision's rollout would own: the services that it has differently from their wanted version, and those that
+   * unsuccessful rollouts have left changed. A command about `only` some services takes no other leftovers along.
    */
-  async ownership(
-    content: RevisionContent,
-    only?: readonly string[],
-  ): Promise<{ services: string[]; isWhole: boolean }> {
-    const { current } = this.#rollouts;
-    const compiler = this.#deps.manifests.compiler(content);
-    const next = { services: content.spec.services, at: (place: NodePlace) => compiler.compile(place) };
+  async ownership(content: RevisionContent, only?: readonly string[]): Promise<string[]> {
+    const { wanted, running } = this.#versions();
+    const next = this.#preview(content);
     const all = [...new Set([...(await this.#changed(next)), ...(await this.leftovers())])].sort();
-    let services = all;
     if (only !== undefined) {
-      const edited = await this.#differing(wantedAmong(this.#rollouts), next);
-      services = all.filter((name) => only.includes(name) || edited.has(name));
-    } else if (all.length === 0) {
-      // It asks for what the rollbacks lead to, so it ends when they have.
-      services = current.flatMap((one) => (one.status === 'undoing' ? one.services : []));
-    } else {
-      const refused = await this.#refusedIn(next);
-      // Without any other change, it is a retry.
-      if (all.some((name) => !refused.includes(name)))
-        services = all.filter((name) => !refused.includes(name));
+      const edited = await this.#differing(wanted, next);
+      return all.filter((name) => only.includes(name) || edited.has(name));
     }
-    return {
-      services,
-      isWhole: [...all, ...(await this.#lagging())].every((name) => services.includes(name)),
-    };
+    // It asks for what the rollbacks lead to, so it ends when they have.
+    if (all.length === 0) return running.flatMap((one) => (one.status === 'undoing' ? one.services : []));
+    // A version that was refused after its migration is only tried again by a spec that changes nothing else.
+    const refused = await this.#refusedIn(next);
+    const others = all.filter((name) => !refused.includes(name));
+    return others.length > 0 ? others : all;
+  }
+
+  /**
+   * Before the first success, and after a recovery, some node has no version to keep for the services that a rollout leaves
+   * alone. Then each rollout has to own these as well: all that there are. Otherwise none.
+   */
+  async withoutVersion(content: RevisionContent): Promise<string[]> {
+    const { lastSuccess, running } = this.#versions();
+    if (lastSuccess > 0 && !this.#deps.targets.all.some(({ suspended }) => suspended)) return [];
+    const all = [...(await this.#names(content.spec)), ...running.flatMap(({ services }) => services)];
+    return [...all.filter((name) => name !== settingsUnit), ...(await this.leftovers())];
   }
 
   /** The services that differ between two revisions. */
@@ -83,52 +80,54 @@ export class ServiceChanges {
   /** The services that a revision has differently from what is wanted now, each with the revision that is right. */
   async outdatedIn(revision: number): Promise<ServiceRevisions> {
     const changed = await this.#changed(await this.#version(revision));
-    return Object.fromEntries(changed.map((name) => [name, this.#wantedOf(name)]));
+    return Object.fromEntries(changed.map((name) => [name, this.#versions().wantedOf(name)]));
+  }
+
+  /** The good versions once a rollout has succeeded. */
+  async goodAfter(state: RolloutState): Promise<GoodVersions> {
+    const versions = this.#versions();
+    const active = Math.max(versions.lastSuccess, state.revision);
+    const own = new Set(unitsOf(state));
+    const goodOf = (name: string): number => (own.has(name) ? state.revision : versions.goodOf(name));
+    const newest = await this.#version(active);
+    const others = await this.#differingAt(await this.#names(newest.spec), goodOf, newest);
+    const services = Object.fromEntries(others.map((name) => [name, goodOf(name)]));
+    return others.length === 0 ? { active } : { active, services };
   }
 
   /** The newest revision below `revision` that has these services as they last succeeded. */
   async before(services: readonly string[], revision: number): Promise<number> {
-    const { head, current } = this.#rollouts;
-    const actives = services.map((name) => activeRevision(head, name));
+    const versions = this.#versions();
+    const good = services.map((name) => versions.goodOf(name));
     const candidates = [
-      head.active,
-      ...current.flatMap((one) => (isWanted(one) ? [one.revision, one.from] : one.from)),
+      versions.lastSuccess,
+      ...versions.rollouts.flatMap((one) => (isWanted(one) && !one.queued ? [one.revision, one.from] : [])),
+      ...good,
     ].filter((one) => one > 0 && one < revision);
     for (const candidate of new Set(candidates.sort((a, b) => b - a))) {
-      const differing = await this.#differingAt(
-        services,
-        (name) => activeRevision(head, name),
-        await this.#version(candidate),
-      );
-      if (differing.length === 0) return candidate;
+      const next = await this.#version(candidate);
+      if ((await this.#differingAt(services, (name) => versions.goodOf(name), next)).length === 0)
+        return candidate;
     }
-    return Math.max(baseRevision(head), ...actives);
+    return Math.max(0, ...good);
   }
 
   /** The services that a rollout has left changed on some nodes, although it didn't succeed. */
   async leftovers(): Promise<string[]> {
     const { manifests, nodes, targets } = this.#deps;
-    const { head, current } = this.#rollouts;
-    const base = baseRevision(head);
+    const versions = this.#versions();
+    const owned = new Set(versions.running.flatMap(({ services }) => services));
     for (const revision of targets.revisions()) await manifests.prepare(revision);
-    const unusual = nodes.places().flatMap((place) => {
+    const onNodes = nodes.places().flatMap((place) => {
       const target = targets.get(place.name);
-      return target && (target.services || target.revision !== base || target.keepOut)
-        ? { place, target }
-        : [];
+      const entries = Object.entries(target?.services ?? {}).filter(([name]) => !owned.has(name));
+      return entries.flatMap(([name, entry]) =>
+        isLeftover(place, name, entry, versions, manifests) ? name : [],
+      );
     });
-    const found = [
-      ...touchedServices(
-        unusual.map(({ place }) => [
-          desiredManifest(place, this.#deps),
-          manifests.mixed(place, base, head.services),
-        ]),
-      ),
-      ...unusual.flatMap(({ target }) => keptOut(target)),
-      ...current.flatMap((one) => (hasFailed(one) && !one.undone && !one.queued ? one.services : [])),
-    ];
-    const owned = current.flatMap((one) => (isRolloutEnded(one.status) ? [] : one.services));
-    return [...new Set(found)].filter((name) => !owned.includes(name));
+    const notUndone = versions.rollouts.filter((one) => hasFailed(one) && !one.undone && !one.queued);
+    const found = [...onNodes, ...notUndone.flatMap(({ services }) => services)];
+    return [...new Set(found)].filter((name) => !owned.has(name));
   }
 
   /** Whether a queued revision contains or relies on something that a failed rollout had changed. */
@@ -137,16 +136,15 @@ export class ServiceChanges {
     const versions = await Promise.all(
       [failed.from, failed.revision, queued.revision].map((one) => this.#version(one)),
     );
+    const shared = sharedUnits(queued, failed);
+    const [old, bad, wanted] = versions.map(({ spec }) => settingsOf(spec));
+    if (shared.includes(settingsUnit) && bringsBack(old, bad, wanted)) return true;
     const seen = new Set<string>();
     for (const place of nodes.places()) {
-      const compiled = versions
-        .map(({ at }) => at(place))
-        .map((one) => (ShoalError.is(one) ? undefined : one));
-      if (seen.size === seen.add(compiled.map((one) => one?.hash).join()).size) continue;
-      for (const name of sharedServices(queued, failed)) {
-        const [before, undone, next] = compiled.map((one) =>
-          one?.manifest.services.find((service) => service.name === name),
-        );
+      for (const name of shared) {
+        const [before, undone, next] = versions.map(({ at }) => entryAt(at(place), name));
+        // Most nodes have the same three versions.
+        if (seen.size === seen.add([before, undone, next].map(serviceHash).join()).size) continue;
         if (bringsBack(before, undone, next)) return true;
       }
     }
@@ -159,38 +157,24 @@ export class ServiceChanges {
     return links(await manifests.content(failed.from)) !== links(await manifests.content(queued.revision));
   }
 
-  /** The services whose last release some node isn't known to run yet. Undoing a whole revision there would undo that too. */
-  async #lagging(): Promise<string[]> {
-    const base = baseRevision(this.#rollouts.head);
-    const found: string[] = [];
-    for (const good of new Set(this.#deps.targets.all.map((target) => target.good)))
-      if (good > 0 && good < base) found.push(...(await this.between(good, base)));
-    return found;
-  }
-
-  #wantedOf(service: string): number {
-    const { head, current } = this.#rollouts;
-    return (
-      current.findLast((one) => isWanted(one) && one.services.includes(service))?.revision ??
-      activeRevision(head, service)
-    );
+  /** The services of this spec and of the good versions, and those that rollouts own. */
+  async #names(spec: Spec | undefined): Promise<string[]> {
+    const { goodRevisions, rollouts } = this.#versions();
+    const specs = [spec];
+    for (const revision of goodRevisions) specs.push((await this.#version(revision)).spec);
+    const names = specs.flatMap((one) => Object.keys(one?.services ?? {}));
+    return [...new Set([...names, ...rollouts.flatMap(({ services }) => services), settingsUnit])];
   }
 
   async #changed(next: Version): Promise<string[]> {
-    const { head, current } = this.#rollouts;
-    const names = [
-      ...[next.services, (await this.#version(baseRevision(head))).services, head.services ?? {}].flatMap(
-        Object.keys,
-      ),
-      ...current.flatMap(({ services }) => services),
-    ];
-    return this.#differingAt([...new Set(names)], (name) => this.#wantedOf(name), next);
+    const versions = this.#versions();
+    return this.#differingAt(await this.#names(next.spec), (name) => versions.wantedOf(name), next);
   }
 
   /** The services of rollouts that were refused after a migration, if `next` still has them like that. */
   async #refusedIn(next: Version): Promise<string[]> {
     const found: string[] = [];
-    for (const { revision, services } of this.#rollouts.current.filter(
+    for (const { revision, services } of this.#versions().rollouts.filter(
       (one) => hasFailed(one) && one.migrated?.length,
     ))
       if ((await this.#differingAt(services, () => revision, next)).length === 0) found.push(...services);
@@ -216,11 +200,11 @@ export class ServiceChanges {
       this.#deps.nodes.places().map((place) => [old.at(place), next.at(place)]),
     );
     // Nodes that join later may get something else.
-    const definition = ({ services }: Version, name: string) => ({
-      ...entryOf(services, name),
+    const definition = ({ spec }: Version, name: string) => ({
+      ...(name === settingsUnit ? settingsOf(spec) : entryOf(spec?.services, name)),
       rollout: undefined,
     });
-    const edited = Object.keys({ ...old.services, ...next.services }).filter(
+    const edited = [...Object.keys({ ...old.spec?.services, ...next.spec?.services }), settingsUnit].filter(
       (name) => !isDeepStrictEqual(definition(old, name), definition(next, name)),
     );
     return new Set([...touched, ...edited]);
@@ -229,14 +213,11 @@ export class ServiceChanges {
   async #version(revision: number): Promise<Version> {
     const { manifests } = this.#deps;
     await manifests.prepare(revision);
-    return {
-      services: manifests.spec(revision)?.services ?? {},
-      at: (place) => manifests.at(place, revision),
-    };
+    return { spec: manifests.spec(revision), at: (place) => manifests.at(place, revision) };
   }
-}
 
-/** The revision whose spec runs or is being rolled out; 0: none. */
-export function wantedAmong({ head, current }: RolloutSet): number {
-  return Math.max(head.active, ...current.filter(isWanted).map(({ revision }) => revision));
+  #preview(content: RevisionContent): Version {
+    const compiler = this.#deps.manifests.compiler(content);
+    return { spec: content.spec, at: (place) => compiler.compile(place) };
+  }
 }

@@ -1,5 +1,4 @@
-import type { Offer } from '@shoal/common';
-import { decideOffer, type MeasuredState } from '../nodes/report.js';
+import { type MeasuredState, needsOffer } from '../nodes/report.js';
 import { failure } from './world.test.support.js';
 
 /** How a simulated agent handles new content: one behavior per kind of problem. */
@@ -9,7 +8,6 @@ export interface AgentOffer {
   readonly hash: string;
   readonly revision: number;
   readonly attempt: number;
-  readonly retryFailed: boolean;
 }
 
 /** Hash of the content that causes problems. */
@@ -35,8 +33,6 @@ export class SimulatedAgent {
   isGivenUp = false;
   /** Number of attempts with the new content. */
   tries = 0;
-  /** How often it was offered failed content without a new attempt number. */
-  unasked = 0;
 
   constructor(name: string, behavior: Behavior, ticks: number) {
     this.name = name;
@@ -50,11 +46,15 @@ export class SimulatedAgent {
 
   /** It drops the current work for other content. */
   offered(offer: AgentOffer): void {
+    if (this.working === null && this.#hasFailed(offer)) return;
     this.pending = offer;
-    const failedIt = this.failed?.hash === offer.hash && !offer.retryFailed;
-    if (this.working === null || this.working.hash === offer.hash || failedIt) return;
+    if (this.working === null || this.working.hash === offer.hash || this.#hasFailed(offer)) return;
     this.isGivenUp = true;
     this.left = 1;
+  }
+
+  #hasFailed({ hash, attempt }: AgentOffer): boolean {
+    return this.failed?.hash === hash && attempt <= (this.failed.attempt ?? 0);
   }
 
   report(): MeasuredState {
@@ -90,12 +90,10 @@ export class SimulatedAgent {
     const offer = this.pending;
     if (offer === null) return false;
     this.pending = null;
-    const failedIt = this.failed?.hash === offer.hash;
-    if (offer.hash === this.running || (failedIt && !offer.retryFailed)) {
+    if (offer.hash === this.running || this.#hasFailed(offer)) {
       this.dealtWith = offer.attempt;
       return true;
     }
-    if (failedIt && offer.attempt <= (this.failed?.attempt ?? 0)) this.unasked += 1;
     this.working = offer;
     this.isGivenUp = false;
     this.left = this.#ticks;
@@ -141,14 +139,11 @@ export class SimulatedLink {
     return (this.measured.attempt ?? 0) < this.offeredAttempt;
   }
 
-  reconcile(desired: { hash: string; revision: number; attempt: number }): Offer | undefined {
-    const decision = decideOffer(desired, this.measured, this.isOutstanding);
-    const key = JSON.stringify(desired);
-    if (!decision.offer || key === this.#offered) return undefined;
+  reconcile(offer: AgentOffer): void {
+    const key = JSON.stringify(offer);
+    if (!needsOffer(offer, this.measured, this.isOutstanding) || key === this.#offered) return;
     this.#offered = key;
-    this.offeredAttempt = desired.attempt;
-    const offer = { ...desired, retryFailed: decision.retryFailed };
+    this.offeredAttempt = offer.attempt;
     this.agent.offered(offer);
-    return offer;
   }
 }

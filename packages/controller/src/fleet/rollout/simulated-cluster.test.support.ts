@@ -5,8 +5,10 @@ import { keys } from '../../base/store/keys.js';
 import type { Transaction, TransactionResult } from '../../base/store/store.js';
 import type { CompiledManifest } from '../../records/manifests/compiler.js';
 import type { NodePlace } from '../../records/manifests/manifests.js';
+import type { ServiceRevisions } from '../../records/manifests/mixed-manifests.js';
 import { observeNode } from '../nodes/observe.js';
 import type { ObservedNode, Presence } from '../nodes/observed-node.js';
+import { firstTarget, rollbackRevision } from '../nodes/service-targets.js';
 import { Targets } from '../nodes/targets.js';
 import { RolloutDriver } from './driver.js';
 import { policyOf } from './policy.js';
@@ -45,6 +47,8 @@ export interface Scenario {
 /** Large enough to be set back. */
 const wallAtBegin = 1_000_000_000;
 
+const service = 'web';
+
 const never = new Promise<never>(() => undefined);
 
 /** One process of the controller: its memory is lost when it is killed. */
@@ -71,7 +75,8 @@ class Controller {
     const manifests = {
       prepare: async () => undefined,
       at: compiled,
-      mixed: compiled,
+      mixed: (place: NodePlace, active: number, own?: ServiceRevisions) =>
+        compiled(place, own?.[service] ?? active),
       content: () => assert.fail('nothing is committed'),
       compiler: () => assert.fail('nothing is committed'),
       spec: () => undefined,
@@ -105,7 +110,7 @@ class Controller {
         places: () => [...cluster.agents.keys()].map(placeOf),
         place: (name) => (cluster.agents.has(name) ? placeOf(name) : undefined),
         measured: (name) => this.links.get(name)?.measured ?? null,
-        observe: ({ revision, back }) => this.#observe(revision, back),
+        observe: ({ owner }) => this.#observe(owner.revision),
         onChange: (listener) => {
           this.changed = listener;
         },
@@ -150,7 +155,10 @@ class Controller {
 
   reconcile(name: string): void {
     const link = this.links.get(name);
-    const { revision = 0, attempt = 0 } = this.targets.get(name) ?? {};
+    const [revision, attempt] = [
+      this.rollouts.versions.onNode(name, service),
+      this.targets.get(name)?.attempt ?? 0,
+    ];
     const wanted = compiled(placeOf(name), revision);
     if (link !== undefined && wanted !== undefined) link.reconcile({ hash: wanted.hash, revision, attempt });
   }
@@ -160,20 +168,23 @@ class Controller {
     return this.#cluster.tick - (this.awaySince.get(name) ?? 0) < awayTicks ? 'away' : 'offline';
   }
 
-  #observe(revision: number, back: (name: string) => number): Map<string, ObservedNode> {
+  #observe(revision: number): Map<string, ObservedNode> {
     const observed = new Map<string, ObservedNode>();
     for (const name of this.#cluster.agents.keys()) {
       const link = this.links.get(name);
+      const target = this.targets.get(name);
+      const good = rollbackRevision(target, service, revision, this.targets.good);
       const known = {
         presence: this.#presence(name),
         site: 'default',
         measured: link?.measured ?? null,
         drainAsked: [],
         isOutstanding: link?.isOutstanding ?? false,
-        target: this.targets.get(name),
+        attempt: target?.attempt ?? 0,
+        good,
         revision,
-        next: compiled(placeOf(name), revision),
-        back: compiled(placeOf(name), back(name)),
+        next: { hash: `h${revision}`, services: [] },
+        back: { hash: `h${good}`, services: [] },
         rank: 0,
         touched: undefined,
       };
@@ -190,7 +201,13 @@ function placeOf(name: string): NodePlace {
 /** Revision 1 has content h1, revision 2 has h2. */
 function compiled(_place: NodePlace, revision: number): CompiledManifest | undefined {
   if (revision === 0) return undefined;
-  const manifest = { format: 1 as const, clusterId: 'c', node: 'n', revision, services: [] };
+  const manifest = {
+    format: 1 as const,
+    clusterId: 'c',
+    node: 'n',
+    revision,
+    services: [{ name: service, params: { revision } } as never],
+  };
   return { manifest, hash: `h${revision}`, content: Buffer.alloc(0) };
 }
 
@@ -242,11 +259,12 @@ export class SimulatedCluster {
   }
 
   get state(): RolloutState | undefined {
-    return this.#controller?.rollouts.newest;
+    return this.#controller?.rollouts.current.at(-1);
   }
 
-  get targets(): Targets | undefined {
-    return this.#controller?.targets;
+  /** The revision that a node should run. */
+  targetOf(node: string): number | undefined {
+    return this.#controller?.rollouts.versions.onNode(node, service);
   }
 
   async #start(): Promise<void> {
@@ -263,9 +281,7 @@ export class SimulatedCluster {
    * Commits revision 2 on a cluster that runs revision 1, and advances time until nothing changes any more.
    */
   async run(): Promise<RolloutState | undefined> {
-    const writes = [...this.agents.keys()].map((node) =>
-      putJson(keys.target(node), { node, revision: 1, good: 1, attempt: 0, undo: false }),
-    );
+    const writes = [...this.agents.keys()].map((node) => putJson(keys.target(node), firstTarget(node)));
     const head = { latest: 2, active: 1 };
     const { policy } = this.scenario;
     const rollout = policyOf({ nodeDeadline: '30s', ...policy });
@@ -277,7 +293,11 @@ export class SimulatedCluster {
     });
     await this.store.open();
     await this.store.current.transact({
-      writes: [...writes, putJson(keys.head, head), putJson(keys.rollout(2), header)],
+      writes: [
+        ...writes,
+        putJson(keys.head, head),
+        putJson(keys.rollout(2), { ...header, services: [service] }),
+      ],
     });
     for (let quiet = 0; quiet < 12 && this.tick < 600; quiet = (await this.#pass()) ? 0 : quiet + 1) {
       if (this.tick === 250) for (const agent of this.agents.values()) agent.heal();
@@ -340,7 +360,7 @@ export class SimulatedCluster {
    */
   async #operate(controller: Controller): Promise<void> {
     const next = this.scenario.requests?.[this.#asked];
-    const status = controller.rollouts.newest?.status;
+    const status = controller.rollouts.current.at(-1)?.status;
     if (next === undefined || controller.isKilled || status !== next.when) return;
     const { what, keep = false } = next;
     const actor = { name: 'ann', role: 'operator', door: 'grpc' } as const;
@@ -355,7 +375,7 @@ export class SimulatedCluster {
 
   /** Checks what must always be true. */
   #check(controller: Controller): void {
-    const state = controller.rollouts.newest;
+    const state = controller.rollouts.current.at(-1);
     if (state === undefined || state.batches === 0) return;
     const offered = state.nodes.filter(({ status }) => status === 'offered').length;
     if (offered > state.bound) this.problems.push(`tick ${this.tick}: ${offered} of ${state.bound} offered`);
@@ -364,10 +384,6 @@ export class SimulatedCluster {
     const returned = this.scenario.nodes.some((node) => node === 'vanishes' || typeof node !== 'string');
     if (!returned && working.length > width) {
       this.problems.push(`tick ${this.tick}: ${working.length} of ${width} at work`);
-    }
-    for (const { name, unasked } of this.agents.values()) {
-      if (unasked > 0)
-        this.problems.push(`tick ${this.tick}: ${name} was offered what failed there, unasked`);
     }
   }
 }

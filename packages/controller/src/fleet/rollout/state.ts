@@ -10,6 +10,7 @@ import {
   type RolloutStatus,
   type WatchView,
 } from '@shoal/common';
+import { settingsUnit } from '../../records/manifests/cluster-settings.js';
 import { isRunning, type LastEvent, type ObservedNode } from '../nodes/observed-node.js';
 import type { TargetChange } from '../nodes/targets.js';
 import type { Policy } from './policy.js';
@@ -20,10 +21,7 @@ export interface RolloutNode {
   readonly status: RolloutNodeStatus;
   /** From 1; 0: the node doesn't need the change. */
   readonly batch: number;
-  /**
-   * Revision to restore on failure: the last that it was known to run when the rollout started, or else the
-   * active one; 0: none.
-   */
+  /** The newest revision that its services return to on failure; 0: none. See `rollbackRevision`. */
   readonly previous: number;
   /** Number of its last attempt, as in `ObservedNode.attempt`; 0: none yet. */
   readonly attempt: number;
@@ -64,8 +62,8 @@ export interface RolloutState {
   readonly services: readonly string[];
   /** The other services that those need. Absent: none. */
   readonly needs?: readonly string[];
-  /** It only sets the targets of its own services, because the revision may be wrong about others. */
-  readonly isPartial?: true;
+  /** It also changes the cluster's own settings: see `settingsUnit`. */
+  readonly settings?: true;
   /** Present until it starts. `behind`: the revisions that it waits for. */
   readonly queued?: { readonly behind: readonly number[] };
   /** With `queued`: the overlapping rollouts whose changes were in the spec when it was committed. */
@@ -99,8 +97,6 @@ export interface RolloutState {
   /** Why it is waiting although nodes are left, as text; empty: it isn't. */
   readonly waits: string;
   readonly request: RolloutRequestView | null;
-  /** Earlier revisions, by node, that the superseded rollout was about to restore. */
-  readonly carried: Readonly<Record<string, number>>;
   readonly nodes: readonly RolloutNode[];
   /** The clocks when its times were last adjusted; null: not yet. */
   readonly clock: ClockReading | null;
@@ -145,9 +141,8 @@ export function beginRollout(options: {
   readonly from: number;
   readonly at: number;
   readonly policy: Policy;
-  readonly carried?: Readonly<Record<string, number>>;
 }): RolloutState {
-  const { revision, from, at, policy, carried = {} } = options;
+  const { revision, from, at, policy } = options;
   return {
     revision,
     from,
@@ -168,10 +163,23 @@ export function beginRollout(options: {
     undone: false,
     waits: '',
     request: null,
-    carried,
     nodes: [],
     clock: null,
   };
+}
+
+/** What it owns: its services, and perhaps `settingsUnit`. */
+export function unitsOf({
+  services,
+  settings,
+}: Pick<RolloutState, 'services' | 'settings'>): readonly string[] {
+  return settings ? [...services, settingsUnit] : services;
+}
+
+/** The reverse of `unitsOf`. */
+export function owning(units: readonly string[]): Pick<RolloutState, 'services' | 'settings'> {
+  const services = [...new Set(units)].filter((name) => name !== settingsUnit).sort();
+  return { services, ...(units.includes(settingsUnit) && { settings: true }) };
 }
 
 /** Returns the same state if it has these services already. */

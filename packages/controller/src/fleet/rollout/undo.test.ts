@@ -1,7 +1,5 @@
 import t from 'tap';
-import { advance, nextDeadline, supersede } from './machine.js';
-import { policyOf } from './policy.js';
-import { beginRollout } from './state.js';
+import { advance, nextDeadline } from './machine.js';
 import { revisionSummary, rolloutView } from './view.js';
 import { deadline, failure, statuses, World } from './world.test.support.js';
 
@@ -43,36 +41,6 @@ t.test('maxUnavailable also limits an undo', async (t) => {
   world.fails('e');
   world.settle(state);
   t.same(world.wanted, { a: 1, b: 1, c: 2, d: 2, e: 1 }, 'e undid its change itself');
-});
-
-t.test('if the newer rollout fails, it also undoes what the superseded one had left to undo', async (t) => {
-  const world = worldOf('a', 'b', 'c');
-  let state = world.begin({ strategy: 'all-at-once', maxUnavailable: 1 });
-  for (const name of ['a', 'b']) {
-    world.runs(name);
-    state = world.settle(state);
-    world.change(name, { good: 2 });
-  }
-  world.fails('c');
-  state = world.settle(state);
-  const { carried } = supersede(state, world.at);
-  t.same(carried, { a: 1, b: 1 });
-  for (const name of ['a', 'b', 'c']) {
-    world.change(name, { hash: `third-${name}`, failed: null, settled: true });
-  }
-  const policy = policyOf({ nodeDeadline: '60s' });
-  let next = world.settle(beginRollout({ revision: 3, from: 1, at: world.at, policy, carried }));
-  t.same(statuses(next), { a: 'offered', b: 'pending', c: 'pending' });
-  const attempt = world.targets.get('a')?.attempt ?? 0;
-  world.change('a', { failed: { hash: 'third-a', revision: 3, attempt, failure }, settled: true });
-  next = world.settle(next);
-  t.same(statuses(next), { a: 'failed', b: 'undoing', c: 'untouched' });
-  world.runs('a');
-  next = world.settle(next);
-  world.runs('b');
-  next = world.settle(next);
-  t.match(next, { status: 'failed', undone: true });
-  t.same(world.wanted, { a: 1, b: 1, c: 1 }, 'no node keeps the failed revision');
 });
 
 t.test("a node that couldn't undo its changes isn't reported as restored", async (t) => {

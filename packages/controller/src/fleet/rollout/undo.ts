@@ -32,8 +32,7 @@ function isReturning({ status, deadlineAt }: RolloutNode): boolean {
  *
  * - Failed nodes have undone their change themselves, so they get their previous target immediately. So do
  *   nodes in progress.
- * - Nodes that succeeded return to their previous revision a few at a time. So do those that the superseded
- *   rollout was about to undo and that didn't get their turn here.
+ * - Nodes that succeeded return to their previous revision a few at a time.
  * - Nodes that ran nothing before have no previous revision, and keep this one.
  */
 export function beginUndo(
@@ -49,14 +48,13 @@ export function beginUndo(
     targets.push(target);
     return { ...node, ...part, attempt: target.attempt };
   };
-  const isCarried = (node: RolloutNode): boolean => isWaiting(node) && state.carried[node.node] !== undefined;
   const nodes = state.nodes.map((node): RolloutNode => {
     const seen = observed.get(node.node);
-    if (isWaiting(node) && !isCarried(node)) return untouched(node);
+    if (isWaiting(node)) return untouched(node);
     if (node.status === 'failed') return restore(node, { deadlineAt });
     if (node.previous === 0 || seen === undefined) return node;
     if (node.status === 'offered') return restore(node, { status: 'undoing', deadlineAt, endedAt: null });
-    if (node.status !== 'succeeded' && !isCarried(node)) return node;
+    if (node.status !== 'succeeded') return node;
     // The content is the same before and after, so there is nothing to undo.
     if (node.startedAt === null && runs(seen, seen.back)) return restore(node, { status: 'untouched' });
     return { ...node, status: 'undoing', deadlineAt: null, endedAt: null };

@@ -31,8 +31,8 @@ export function rolloutView(
   return {
     revision,
     from,
-    ...(state.isPartial && { isPartial: true }),
     services: state.services,
+    ...(state.settings && { settings: true }),
     ...(state.queued && !isRolloutEnded(status) && { queued: state.queued }),
     status,
     strategy: policy.strategy,

@@ -13,7 +13,7 @@ t.test("a worker that must not run its application's migration waits until that 
       of: (service: string) => (service === 'shop' ? runs : []),
     },
     nodes: { place: () => ({}) },
-    targets: { get: () => ({ revision: 2 }), exceptionsOf: () => undefined },
+    targets: { get: () => ({ services: {} }), good: { active: 2 } },
     manifests: { mixed: () => ({ manifest: { services: [{ name: 'worker', tasks }] } }) },
     turnSince: () => 0,
     now: () => 0,

@@ -7,7 +7,7 @@ import {
 } from '@shoal/common';
 import type { Manifests } from '../../records/manifests/manifests.js';
 import type { Nodes } from '../nodes/nodes.js';
-import { targetOf } from '../nodes/service-targets.js';
+import { entryOf } from '../nodes/service-targets.js';
 import type { Targets } from '../nodes/targets.js';
 import { desiredManifest } from '../nodes/targets.js';
 import { decideClaim } from './decide-claim.js';
@@ -17,7 +17,7 @@ import type { TaskRuns } from './task-runs.js';
 export interface TaskReportsDeps {
   readonly taskRuns: TaskRuns;
   readonly nodes: Pick<Nodes, 'place' | 'measured'>;
-  readonly targets: Pick<Targets, 'get' | 'exceptionsOf'>;
+  readonly targets: Pick<Targets, 'get' | 'good'>;
   readonly manifests: Pick<Manifests, 'mixed'>;
   /** When a service's rollout gave a node its turn, or else began, ms since the epoch. */
   readonly turnSince: (node: string, service: string) => number;
@@ -52,7 +52,7 @@ export class TaskReports {
           isOutdated: false,
           output: '',
         };
-      if (target && targetOf(target, service).undo)
+      if (entryOf(target?.services, service)?.undo)
         return { verdict: 'done', text: 'tasks are skipped in a rollback', isOutdated: true, output: '' };
       const at = now();
       const { service: owner = service, mayRun = true } = wanted.owner ?? {};

@@ -211,9 +211,7 @@ export class Alerts {
       const facts = this.#measure();
       const measured = [
         ...found,
-        ...(this.#deps.rollouts.current ?? []).flatMap((one, _, all) =>
-          badChange(one, facts.now, one === all.at(-1)),
-        ),
+        ...(this.#deps.rollouts.current ?? []).flatMap((one) => badChange(one, facts.now)),
         ...allConditions(facts, settings, this.#alerts.filter(isActive)),
         ...silentLogs(await this.#quietLogs(facts)),
       ];

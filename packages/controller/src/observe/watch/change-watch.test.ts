@@ -26,8 +26,7 @@ async function wasServingWell(
       },
     },
     topology: { content: { spec: {} }, httpPools: () => [], graph: { allDependencies: () => [] } },
-    ...{ changed: [], rehearsals: [], intended: [], strictness: {} },
-    rollouts: { newest: { revision: 2 } },
+    ...{ changed: new Set(), rehearsals: [], intended: [], strictness: {} },
     goodUntil: new Map([['a', goodUntil]]),
     now: () => startedAt + 20_000,
   };
@@ -56,8 +55,7 @@ t.test('a node gets the requests of those that passed before it, unless it is th
       httpPools: () => [],
       graph: { allDependencies: () => [], to: () => [] },
     },
-    ...{ changed: [], rehearsals: [], intended: [], strictness: {}, goodUntil: new Map() },
-    rollouts: { newest: { revision: 2 } },
+    ...{ changed: new Set(), rehearsals: [], intended: [], strictness: {}, goodUntil: new Map() },
     now: () => startedAt,
   };
   const watch = new ChangeWatch(2, deps as unknown as ChangeWatchDeps);

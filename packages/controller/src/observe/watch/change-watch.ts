@@ -19,7 +19,6 @@ import {
 import { isGateOff } from '../../fleet/nodes/gate.js';
 import type { Nodes } from '../../fleet/nodes/nodes.js';
 import type { ObservedNode } from '../../fleet/nodes/observed-node.js';
-import type { Rollouts } from '../../fleet/rollout/rollouts.js';
 import {
   hasFailed,
   type NodeVerdict,
@@ -47,7 +46,6 @@ export interface ChangeWatchDeps
     GateSources['nodes'] &
     Pick<Nodes, 'place' | 'places' | 'ask' | 'view' | 'primaries'>;
   readonly manifests: Pick<Manifests, 'at'>;
-  readonly rollouts: Pick<Rollouts, 'newest'>;
   readonly questions: NodeQuestions;
   readonly old: Topology | undefined;
   /** The services that the rollout changes on some node. */
@@ -388,10 +386,8 @@ export class ChangeWatch {
     return (evidence ?? this.#reported(node)).flatMap(({ lastingSteps = [] }) => lastingSteps);
   }
 
-  /** A rollout that is alone also answers for the services that its agent has updated along the way. */
   #reported(node: string): readonly ServiceEvidence__Output[] {
-    const { nodes, rollouts, changed } = this.#deps;
-    const isAlone = rollouts.newest?.revision === this.revision && !rollouts.newest.isPartial;
-    return (nodes.measured(node)?.evidence ?? []).filter(({ service }) => isAlone || changed.has(service));
+    const { nodes, changed } = this.#deps;
+    return (nodes.measured(node)?.evidence ?? []).filter(({ service }) => changed.has(service));
   }
 }

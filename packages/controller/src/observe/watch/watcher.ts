@@ -12,10 +12,10 @@ import {
 import type { Transaction } from '../../base/store/store.js';
 import type { Strictness } from '../../fleet/nodes/gate.js';
 import type { Nodes } from '../../fleet/nodes/nodes.js';
-import type { Target } from '../../fleet/nodes/targets.js';
+import type { TargetPart } from '../../fleet/nodes/service-targets.js';
 import { touchedServices } from '../../fleet/rollout/change-summary.js';
 import type { Rollouts } from '../../fleet/rollout/rollouts.js';
-import { isInProgress, type RolloutNode, type RolloutState } from '../../fleet/rollout/state.js';
+import { isInProgress, type RolloutNode, type RolloutState, unitsOf } from '../../fleet/rollout/state.js';
 import { rolloutWrites } from '../../fleet/rollout/stored.js';
 import type { Manifests, RevisionContent } from '../../records/manifests/manifests.js';
 import { alertMs, nextWatch } from './after-end.js';
@@ -28,17 +28,17 @@ import { Topology } from './topology.js';
 export interface WatcherDeps {
   readonly nodes: Nodes;
   readonly manifests: Pick<Manifests, 'at' | 'content'>;
-  readonly rollouts: Pick<Rollouts, 'newest' | 'current' | 'find' | 'put' | 'reload'>;
+  readonly rollouts: Pick<Rollouts, 'versions' | 'current' | 'find' | 'put' | 'reload'>;
   readonly queue: SerialQueue;
   readonly strictness: Strictness;
   /** The setting `apply.brokenCallers`. */
   readonly brokenCallers: 'stop' | 'warn';
   /** The setting `apply.restoreApplications`. */
   readonly restoresApplications: boolean;
-  /** Commits the revision `from` again, based on `revision`. It is called within the queue. */
+  /** Restores what `revision` owns from the revision `from`. It is called within the queue. */
   readonly restore: (undo: {
     from: number;
-    services: readonly string[] | undefined;
+    units: readonly string[];
     revision: number;
     reason: string;
     together: Transaction;
@@ -171,7 +171,7 @@ export class Watcher {
   }
 
   /** The gate for an offer; undefined if it isn't part of a current rollout. */
-  gate({ node, revision, batch }: Target, { services }: Manifest): GatePolicy | undefined {
+  gate({ node, revision, batch }: TargetPart, { services }: Manifest): GatePolicy | undefined {
     const state = this.#deps.rollouts.find(revision);
     const names = services.map(({ name }) => name);
     return state && this.#watches.get(revision)?.gate(state, node, batch, names);
@@ -180,7 +180,7 @@ export class Watcher {
   /** The switchover of a service, or of one that it needs, that explains its trouble since then (ms since the epoch). */
   async switchover(service: string, troubleAt: number): Promise<string | undefined> {
     const { nodes, rollouts, now } = this.#deps;
-    const revision = rollouts.newest?.revision ?? 0;
+    const revision = rollouts.versions.latest;
     if (this.#newest?.revision !== revision)
       this.#newest = { revision, topology: await this.#topology(revision) };
     return findSwitchover(
@@ -285,7 +285,7 @@ export class Watcher {
         await restore({
           from: state.from,
           revision,
-          services: state.services,
+          units: unitsOf(state),
           reason: reason.slice(0, 1000),
           together,
         });

@@ -6,6 +6,7 @@ import type { Store, Write } from '../../base/store/store.js';
 import type { GrowthGate } from '../../fleet/license/growth-gate.js';
 import type { LicenseKeeper } from '../../fleet/license/license-keeper.js';
 import type { Nodes } from '../../fleet/nodes/nodes.js';
+import { revisionsIn } from '../../fleet/nodes/service-targets.js';
 import type { Targets } from '../../fleet/nodes/targets.js';
 import type { Rollouts } from '../../fleet/rollout/rollouts.js';
 import { auditWrite, createAuditLog } from '../../records/audit/audit.js';
@@ -20,7 +21,7 @@ export interface NodeMovesDeps {
   readonly license: Pick<LicenseKeeper, 'moveRefused' | 'onChange'>;
   readonly manifests: Pick<Manifests, 'content'>;
   readonly targets: Pick<Targets, 'get'>;
-  readonly rollouts: Pick<Rollouts, 'head' | 'current'>;
+  readonly rollouts: Pick<Rollouts, 'versions' | 'current'>;
   readonly logger: Logger;
   readonly now: () => number;
 }
@@ -98,11 +99,11 @@ export class NodeMoves {
   /** Judges all revisions that the node can get without a new one: by a rollout, a retry or an undo. */
   async #gains(record: NodeRecord, site: string): Promise<string[]> {
     const { manifests, targets, rollouts } = this.#deps;
-    const { head, current } = rollouts;
-    const { revision = 0, good = 0, services = {} } = targets.get(record.name) ?? {};
+    const { versions, current } = rollouts;
+    const target = targets.get(record.name);
     const open = current.flatMap((one) => (one.status === 'succeeded' ? [] : [one.from, one.revision]));
-    const own = Object.values(services).flatMap((one) => [one.revision, one.good]);
-    const revisions = [...new Set([head.active, head.latest, revision, good, ...open, ...own])];
+    const own = target ? revisionsIn(target) : [];
+    const revisions = [...new Set([...versions.goodRevisions, versions.latest, ...open, ...own])];
     const contents = revisions.filter((one) => one > 0).map((one) => manifests.content(one));
     return moveGains(record, site, await Promise.all(contents));
   }

@@ -14,7 +14,7 @@ import {
 } from '@shoal/common';
 import { feature } from '../feature/feature.js';
 import type { Rows } from '../feature/rows.js';
-import type { Manifests } from '../manifests/manifests.js';
+import type { RevisionContent } from '../manifests/manifests.js';
 import type { BlueprintLibrary } from './blueprint-library.js';
 import { faultNotices } from './known-faults.js';
 
@@ -80,20 +80,19 @@ async function checkBlueprints(library: BlueprintLibrary, logger: Logger): Promi
 
 export interface FeatureDeps {
   readonly library: BlueprintLibrary;
-  readonly manifests: Manifests;
-  readonly rollouts: { readonly head: { readonly active: number } };
+  readonly rollouts: { readonly versions: { readonly goodContent: RevisionContent | undefined } };
   readonly logger: Logger;
 }
 
 export const blueprints = feature({
   name: 'blueprints',
   operations,
-  async open({ library, manifests, rollouts, logger }: FeatureDeps) {
+  async open({ library, rollouts, logger }: FeatureDeps) {
     await checkBlueprints(library, logger);
     const notices = async (nodes: readonly NodeView[], isScoped = false) => {
-      if (rollouts.head.active === 0) return [];
+      const content = rollouts.versions.goodContent;
+      if (content === undefined) return [];
       const seen = new Set(nodes.flatMap(({ services }) => services.map(({ service }) => service)));
-      const content = await manifests.content(rollouts.head.active);
       const misread = swallowedKeyWarnings(content.spec).map(({ service, text }) =>
         createNotice({ code: 'spec-misread', subject: { kind: 'service', name: service }, text }),
       );

@@ -10,6 +10,13 @@ export type ServiceRevisions = Readonly<Record<string, number>>;
 export const entriesByName: (services: readonly ManifestService[]) => ReadonlyMap<string, ManifestService> =
   memoizeByIdentity((services) => new Map(services.map((service) => [service.name, service])));
 
+/** One service of a manifest, if that has it and could be compiled. */
+export function entryAt(compiled: Compiled, service: string): ManifestService | undefined {
+  return compiled === undefined || ShoalError.is(compiled)
+    ? undefined
+    : entriesByName(compiled.manifest.services).get(service);
+}
+
 /**
  * Puts a manifest together from the services of several revisions. `at`: the node's manifest at a revision. The result
  * has the highest of the revisions, and its order. Services that only older revisions have follow in theirs.
@@ -20,13 +27,15 @@ export function mixManifests(
   byService: ServiceRevisions,
 ): Compiled {
   const sources = new Map<number, CompiledManifest>();
-  for (const revision of new Set([base, ...Object.values(byService)].sort((a, b) => b - a))) {
+  const wanted = new Set([base, ...Object.values(byService)].sort((a, b) => b - a));
+  // Revision 0 has no services.
+  for (const revision of [...wanted].filter(Boolean)) {
     const compiled = at(revision);
     if (compiled === undefined || ShoalError.is(compiled)) return compiled;
     sources.set(revision, compiled);
   }
   const [newest] = sources.values();
-  if (newest === undefined || sources.size === 1) return newest;
+  if (newest === undefined || wanted.size === 1) return newest;
   const entriesAt = (revision: number) => entriesByName(sources.get(revision)?.manifest.services ?? []);
   const chosen = new Map(entriesAt(base));
   for (const [name, revision] of Object.entries(byService)) {

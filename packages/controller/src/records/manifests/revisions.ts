@@ -50,6 +50,8 @@ export interface RevisionRecord {
   /** The checksums of its uploads. Absent: none. */
   readonly uploads?: readonly string[];
   readonly basedOn: number;
+  /** The revision whose spec it changes. Absent unless that is older than `basedOn`, which had failed. */
+  readonly replaces?: number;
   /**
    * Hashes of the blueprints by their names in the spec, so that the revision's meaning doesn't change with
    * the blueprints.
@@ -72,28 +74,28 @@ export interface RevisionRecord {
   readonly isUpdate?: true;
 }
 
-/** The current revisions, key `spec/head`. */
-export interface Head {
+/** Where each service is as it last succeeded. */
+export interface GoodVersions {
+  /** The newest revision whose rollout succeeded; 0: none yet. */
+  readonly active: number;
+  /**
+   * A revision also contains the changes that were being rolled out when it was written. So `active` can have a service in a
+   * version that hasn't succeeded. These are such services, each with a revision that has its good version. Absent: none.
+   */
+  readonly services?: Readonly<Record<string, number>>;
+}
+
+/** The current revisions, key `spec/head`. Ask `ServiceVersions` instead of reading it. */
+export interface Head extends GoodVersions {
   /** Newest; 0: none yet. */
   readonly latest: number;
-  /** Newest whose rollout succeeded; 0: none yet. */
-  readonly active: number;
-  /** Present after a partial rollout has succeeded: the revision of all services that `services` doesn't name. */
-  readonly base?: number;
-  /** With `base`: the revisions of partial rollouts that have succeeded, by service. */
-  readonly services?: Readonly<Record<string, number>>;
   /** The rollouts before `latest` that still run or matter. Absent: none. */
   readonly open?: readonly number[];
 }
 
-export function baseRevision({ base, active }: Head): number {
-  return base ?? active;
-}
-
 /** A revision that has the service as it last succeeded. */
-export function activeRevision(head: Head, service: string): number {
-  const { services = {} } = head;
-  return (Object.hasOwn(services, service) ? services[service] : undefined) ?? baseRevision(head);
+export function goodRevision({ active, services = {} }: GoodVersions, service: string): number {
+  return (Object.hasOwn(services, service) ? services[service] : undefined) ?? active;
 }
 
 /** What retention has removed, key `spec/removed`. */
@@ -212,13 +214,13 @@ export class Revisions {
   }
 
   /**
-   * Default: `to` is the newest, `from` the one before; 0 means an empty spec.
+   * Default: `to` is the newest, `from` the one whose spec it has changed; 0 means an empty spec.
    * @throws ShoalError `not_found`
    */
   async diff(from?: number, to?: number): Promise<RevisionDiff> {
     const last = to ?? (await this.head()).value.latest;
     const after = await this.record(last);
-    const first = from ?? after.basedOn;
+    const first = from ?? after.replaces ?? after.basedOn;
     const before = first === 0 ? undefined : await this.record(first);
     const beforeSpec = before === undefined ? undefined : await parseSpecAsync(before.spec, before.file);
     const afterSpec = await parseSpecAsync(after.spec, after.file);

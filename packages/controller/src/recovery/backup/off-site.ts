@@ -1,7 +1,8 @@
 import { offSitePlace, type StoredImage, uploadUses } from '@shoal/common';
 import { byController } from '../../base/callers/actor.js';
 import { HeldSecret } from '../../base/config/secret-file.js';
-import type { Manifests, RevisionContent } from '../../records/manifests/manifests.js';
+import type { ServiceVersions } from '../../fleet/rollout/service-versions.js';
+import type { RevisionContent } from '../../records/manifests/manifests.js';
 import type { Disclose } from '../../records/vault/disclosure.js';
 import type { UsedFile } from './large-files.js';
 import type { S3Settings } from './settings.js';
@@ -16,8 +17,7 @@ export interface OffSiteTarget {
 }
 
 export interface OffSiteDeps {
-  readonly rollouts: { readonly head: { readonly active: number } };
-  readonly manifests: Pick<Manifests, 'content'>;
+  readonly rollouts: { readonly versions: Pick<ServiceVersions, 'goodContent' | 'lastSuccess'> };
   readonly revisionsInUse: () => Promise<readonly RevisionContent[]>;
   readonly disclose: Disclose;
   readonly uploadReplicas: {
@@ -33,8 +33,7 @@ export interface OffSiteDeps {
 export function followOffSite(deps: OffSiteDeps): () => Promise<OffSiteTarget | undefined> {
   let known: { readonly id: string; readonly s3: S3Settings } | undefined;
   return async () => {
-    const revision = deps.rollouts.head.active;
-    const content = revision === 0 ? undefined : await deps.manifests.content(revision);
+    const { goodContent: content, lastSuccess: revision } = deps.rollouts.versions;
     if (content?.spec.offSite === undefined) return undefined;
     const { url, region = 'us-east-1', accessKeyId, secretKey } = content.spec.offSite;
     const use = { name: secretKey.secret, version: content.secrets[secretKey.secret] };

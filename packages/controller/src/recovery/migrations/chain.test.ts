@@ -7,13 +7,13 @@ import { keys } from '../../base/store/keys.js';
 import { MemoryStore } from '../../base/store/memory-store.js';
 import { isRestored } from '../../base/store/restored.js';
 import type { Store } from '../../base/store/store.js';
-import { desiredManifest, Targets } from '../../fleet/nodes/targets.js';
+import { desiredManifest, type Target, Targets } from '../../fleet/nodes/targets.js';
 import type { RolloutNode } from '../../fleet/rollout/state.js';
 import type { Header } from '../../fleet/rollout/stored.js';
 import { restoreBackup } from '../../host-commands.js';
 import type { NodeRecord } from '../../records/cluster/node-record.js';
 import { Manifests } from '../../records/manifests/manifests.js';
-import { type RevisionRecord, Revisions } from '../../records/manifests/revisions.js';
+import { type Head, type RevisionRecord, Revisions } from '../../records/manifests/revisions.js';
 import { withStore } from '../backup/store-copies.js';
 import { openCopy } from '../checkpoint.js';
 import { readOutline } from '../snapshot.js';
@@ -27,16 +27,50 @@ async function textsUnder(store: Store, prefix: string): Promise<string[]> {
   return entries.map(({ key, value }) => `${key} ${Buffer.from(value)}`);
 }
 
-/** What must not depend on the format: what is signed, sealed or hashed, and what each node should run. */
-async function invariantsOf(store: Store): Promise<unknown[]> {
-  const manifests = new Manifests(store, new Revisions(store), { id: 'id', privateKeyPem: '' });
-  const targets = new Targets();
+/** What each node should run, by the rules of the releases up to 0.4.0. */
+async function wantedBefore(store: Store): Promise<unknown[]> {
+  const manifests = manifestsOf(store);
+  const head = (await getJson<Head>(store, keys.head))?.value;
+  const wanted: unknown[] = [];
+  for (const node of await listJson<NodeRecord>(store, keys.nodes)) {
+    const stored = await getJson<{ revision: number; services?: Target['services'] }>(
+      store,
+      keys.target(node.name),
+    );
+    const { revision = 0, services = {} } = stored?.value ?? {};
+    const own = Object.entries(services).map(([name, one]) => [name, one.revision] as const);
+    const exceptions = { ...head?.services, ...Object.fromEntries(own) };
+    for (const one of [revision, ...Object.values(exceptions)]) await manifests.prepare(one);
+    wanted.push(hashOf(manifests.mixed(node, revision, exceptions)));
+  }
+  return wanted;
+}
+
+async function wantedNow(store: Store): Promise<unknown[]> {
+  const [manifests, targets] = [manifestsOf(store), new Targets()];
   await targets.load(store);
   for (const revision of targets.revisions()) await manifests.prepare(revision);
-  const wanted = (await listJson<NodeRecord>(store, keys.nodes)).map((node) => {
-    const manifest = desiredManifest(node, { targets, manifests });
-    if (manifest === undefined || ShoalError.is(manifest)) throw manifest ?? new Error('no target');
-    return manifest.hash;
+  return (await listJson<NodeRecord>(store, keys.nodes)).map((node) =>
+    hashOf(desiredManifest(node, { targets, manifests })),
+  );
+}
+
+const manifestsOf = (store: Store): Manifests =>
+  new Manifests(store, new Revisions(store), { id: 'id', privateKeyPem: '' });
+
+function hashOf(manifest: ReturnType<Manifests['at']>): string {
+  if (manifest === undefined || ShoalError.is(manifest)) throw manifest ?? new Error('no target');
+  return manifest.hash;
+}
+
+/** What must not depend on the format: what is signed, sealed or hashed. */
+async function invariantsOf(store: Store): Promise<unknown[]> {
+  // A head with a base is converted. Then the controller only makes a new checkpoint.
+  const outline = await readOutline(store);
+  outline.set(keys.head, {
+    latest: outline.head.latest,
+    active: outline.head.active,
+    open: outline.head.open,
   });
   const prefixes = [
     'audit/n',
@@ -47,8 +81,7 @@ async function invariantsOf(store: Store): Promise<unknown[]> {
     keys.secretValues,
   ];
   return [
-    wanted,
-    (await readOutline(store)).digest,
+    outline.digest,
     (await listJson<RevisionRecord>(store, keys.revisions)).map(({ door, summary, ...rest }) => rest),
     await Promise.all(prefixes.map((prefix) => textsUnder(store, prefix))),
   ];
@@ -57,9 +90,9 @@ async function invariantsOf(store: Store): Promise<unknown[]> {
 for (const archive of archives.filter((one) => !isBackup(one))) {
   t.test(`${archive}: it gets today's shapes, and nodes should run the same`, async (t) => {
     const store = await saved(archive);
-    const before = await invariantsOf(store);
+    const before = [await wantedBefore(store), await invariantsOf(store)];
     await migrate(store);
-    t.strictSame(await invariantsOf(store), before);
+    t.strictSame([await wantedNow(store), await invariantsOf(store)], before);
     t.strictSame(await readStoreVersion(store), { format: storeFormat, version });
     const [revisions, rollouts] = [
       await listJson<RevisionRecord>(store, keys.revisions),

@@ -6,7 +6,7 @@ import { giveFailuresCodes, rewordGitAdvice } from './failure-codes.js';
 import { keepPublicAddresses } from './private-addresses.js';
 import { completeRevisions } from './revisions.js';
 import { completeRollouts } from './rollouts.js';
-import { countAttempts } from './targets.js';
+import { targetServices } from './targets.js';
 import { giveUsersIds } from './user-ids.js';
 
 /**
@@ -29,7 +29,7 @@ export const chain: readonly Step[] = [
   [6, giveAccountIds],
   [6, completeRevisions],
   [6, completeRollouts],
-  [6, countAttempts],
+  [6, targetServices],
   [6, nameFailedNodes],
   [6, giveFailuresCodes],
   [6, rewordGitAdvice],

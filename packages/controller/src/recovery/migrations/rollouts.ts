@@ -2,8 +2,9 @@ import { getJson } from '../../base/store/json.js';
 import { keys } from '../../base/store/keys.js';
 import type { Store } from '../../base/store/store.js';
 import type { Policy } from '../../fleet/rollout/policy.js';
+import { owning } from '../../fleet/rollout/state.js';
 import type { Header } from '../../fleet/rollout/stored.js';
-import { servicesChangedIn } from '../../fleet/rollout/stored-services.js';
+import { changedIn } from '../../fleet/rollout/stored-services.js';
 import type { Head, RevisionRecord } from '../../records/manifests/revisions.js';
 import { type Lacking, rewrite } from './rewrite.js';
 
@@ -20,7 +21,7 @@ export async function completeRollouts(store: Store): Promise<void> {
     // These can still change nodes, so they must also own the services that follow from the edited ones.
     const isCurrent = revision === latest || open.includes(revision);
     if (isCurrent && (from === 0 || (await store.get(keys.revision(from))) !== undefined))
-      return servicesChangedIn(store, header);
+      return owning(await changedIn(store, [from], revision)).services;
     return (await getJson<RevisionRecord>(store, keys.revision(revision)))?.value.summary.services ?? [];
   };
   await rewrite<OldHeader, Header>(store, keys.rollouts, async (old) => ({

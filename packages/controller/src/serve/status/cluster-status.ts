@@ -31,7 +31,6 @@ import {
 } from '../../observe/alerts/refused-requests.js';
 import type { StatStorage } from '../../observe/telemetry/storage.js';
 import { type ContainedFailures, failureNotice } from '../../records/feature/contained-failures.js';
-import type { Manifests } from '../../records/manifests/manifests.js';
 import type { Backups } from '../../recovery/backup/backups.js';
 import { dataBackupNotices, dataBackups } from '../../recovery/backup/data-backups.js';
 import { hostNotices } from './host-notices.js';
@@ -55,10 +54,9 @@ export interface StatusDeps {
   readonly nodes: Pick<Nodes, 'views'> & { readonly copies: Pick<Nodes['copies'], 'notices'> };
   readonly holds: Pick<PauseReasons, 'notices' | 'isHeld'>;
   readonly drains: Pick<DrainRequests, 'all'>;
-  readonly rollouts: Pick<Rollouts, 'shown' | 'current' | 'head'>;
+  readonly rollouts: Pick<Rollouts, 'shown' | 'current' | 'versions'>;
   /** Whether the caller is told of this service's failed changes. Default: of all. */
   readonly hasService?: (service: string) => boolean;
-  readonly manifests: Pick<Manifests, 'content'>;
   readonly listControllers: () => ControllersView;
   readonly takeover: Pick<Takeover, 'view'>;
   readonly backups: Pick<Backups, 'view'>;
@@ -84,7 +82,7 @@ export class ClusterStatus {
   /** `reach`: only these nodes and services; the rollouts stay complete. */
   async view(scope?: ResolvedScope): Promise<StatusView> {
     if (scope !== undefined) return new ClusterStatus(within(this.#deps, scope)).view();
-    const { cluster, startedAt, license, holds, nodes, drains, rollouts, manifests, stats, now } = this.#deps;
+    const { cluster, startedAt, license, holds, nodes, drains, rollouts, stats, now } = this.#deps;
     const failed: Notice[] = [];
     const optional = async <T>(source: string, read: () => T | Promise<T>): Promise<T | undefined> => {
       const result = await this.#deps.failures.attempt(source, read);
@@ -93,15 +91,14 @@ export class ClusterStatus {
     };
     const refusals = (await optional('refused requests', () => refusedRequests(stats, now()))) ?? [];
     const git = await optional('which commit runs', () => this.#deps.gitSource.view());
-    const { active } = rollouts.head;
     const backups = 'the backups of services';
-    const content = active === 0 ? undefined : await optional(backups, () => manifests.content(active));
+    const content = rollouts.versions.goodContent;
     const causes = await optional('the causes of problems', () => this.#deps.causes());
     const views = nodes.views();
     const data =
       (content && (await optional(backups, () => dataBackups(content, views, stats.latest(), now())))) ?? [];
     const licensed = license.view();
-    const { shown, current, head } = rollouts;
+    const { shown, current, versions } = rollouts;
     const listed = this.#deps.listControllers();
     const own = this.#notices(views, refusals, [...dataBackupNotices(data, now()), ...failed]);
     // Read in one turn, so that its parts agree.
@@ -112,7 +109,7 @@ export class ClusterStatus {
       startedAt,
       tier: licensed.tier,
       license: licensed,
-      revision: { running: head.active, latest: head.latest },
+      revision: { running: versions.lastSuccess, latest: versions.latest },
       nodes: countWords(views.map(({ status }) => status)),
       leases: countWords(views.flatMap(({ lease }) => lease?.state ?? [])),
       drained: drains.all(),
@@ -172,7 +169,7 @@ export class ClusterStatus {
         .flatMap((view) => nodeNotices(view, at, hasService))
         .filter((notice) => !isAmong(active, notice)),
       ...certificateNotices(views, at),
-      ...rolloutNotices(own, rollouts.head.latest, views, at),
+      ...rolloutNotices(own, rollouts.versions.latest, views, at),
       ...refusedNotices(refusals, views),
       ...drainNotices(views),
       ...others,
@@ -183,7 +180,7 @@ export class ClusterStatus {
 /** Names each part, so that a new one doesn't compile until somebody has decided what a scope may see of it. */
 function within(deps: StatusDeps, scope: ResolvedScope): StatusDeps {
   const { cluster, startedAt, license, holds, rollouts, listControllers, takeover } = deps;
-  const { manifests, backups, gitSource, failures, now } = deps;
+  const { backups, gitSource, failures, now } = deps;
   const sources = scopedSources(deps, scope);
   const copies = {
     notices: () => deps.nodes.copies.notices().filter(({ subject }) => scope.touches(subject.name)),
@@ -201,7 +198,6 @@ function within(deps: StatusDeps, scope: ResolvedScope): StatusDeps {
     hasService: (service) => scopeListHas(scope.scope.services, service),
     listControllers,
     takeover,
-    manifests,
     backups,
     gitSource: { view: () => gitSource.view(true) },
     failures,

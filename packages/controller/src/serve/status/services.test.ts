@@ -6,6 +6,7 @@ import {
   type TrafficView,
 } from '@shoal/common';
 import t from 'tap';
+import { versionsOf } from '../../fleet/rollout/versions.test.support.js';
 import type { RecentTraffic } from '../../observe/telemetry/storage.js';
 import { node } from '../operations/fake-views.test.support.js';
 import { backendsOf, noRequests } from './service-backends.js';
@@ -112,8 +113,7 @@ function services(change: Partial<ServicesDeps> = {}): Services {
   };
   return new Services({
     alerts: { notices: () => [] },
-    manifests: { content: async () => ({ spec, blueprints, secrets: {} }) },
-    rollouts: { head: { latest: 3, active: 2 } },
+    rollouts: { versions: versionsOf({ latest: 3, active: 2 }, [], { spec, blueprints, secrets: {} }) },
     nodes: { views: () => nodes, ask },
     traffic: {
       recent: () => recent,
@@ -138,7 +138,9 @@ t.test('a replicated service names its primary, and the lag of replicas', async 
   ];
   const values = { 'service.web.db_replication_lag_seconds': 2.5 };
   const { nodes } = await services({
-    manifests: { content: async () => ({ spec: db, blueprints: replicated, secrets: {} }) },
+    rollouts: {
+      versions: versionsOf({ latest: 1, active: 1 }, [], { spec: db, blueprints: replicated, secrets: {} }),
+    },
     nodes: { views: () => views, ask },
     stats: { query: async () => [], latest: () => [{ node: 'b', at: 100_000, values }] },
   }).get('web');
@@ -169,7 +171,7 @@ t.test('services are listed with their members and traffic', async (t) => {
   });
   t.notOk('nodes' in (list[0] ?? {}));
   t.strictSame(
-    await services({ rollouts: { head: { latest: 0, active: 0 } } }).list(),
+    await services({ rollouts: { versions: versionsOf({ latest: 0, active: 0 }) } }).list(),
     [],
     'no revision yet',
   );
@@ -196,7 +198,7 @@ services:
     'cluster.yaml',
   );
   const list = await services({
-    manifests: { content: async () => ({ spec, blueprints, secrets: {} }) },
+    rollouts: { versions: versionsOf({ latest: 1, active: 1 }, [], { spec, blueprints, secrets: {} }) },
   }).list();
   t.strictSame(
     list.filter(({ hasTraffic }) => hasTraffic).map(({ name }) => name),

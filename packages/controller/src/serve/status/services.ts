@@ -22,7 +22,6 @@ import type { Nodes } from '../../fleet/nodes/nodes.js';
 import type { Rollouts } from '../../fleet/rollout/rollouts.js';
 import type { Alerts } from '../../observe/alerts/alerts.js';
 import type { StatStorage, TrafficStorage } from '../../observe/telemetry/storage.js';
-import type { Manifests } from '../../records/manifests/manifests.js';
 import { servicesWithAccessLog } from './access-logs.js';
 import { logNotes } from './log-notes.js';
 import { scopedSources } from './scoped-sources.js';
@@ -32,8 +31,7 @@ import { collectReport } from './service-reports.js';
 import { type KnownServices, serviceView } from './service-view.js';
 
 export interface ServicesDeps {
-  readonly manifests: Pick<Manifests, 'content'>;
-  readonly rollouts: Pick<Rollouts, 'head'> & Partial<Pick<Rollouts, 'newest' | 'wanted'>>;
+  readonly rollouts: Pick<Rollouts, 'versions'> & Partial<Pick<Rollouts, 'versions'>>;
   readonly nodes: Pick<Nodes, 'views'> & { ask(name: string): Pick<AgentClient, 'serviceReport'> };
   readonly traffic: Pick<TrafficStorage, 'query' | 'recent' | 'receivingSince'>;
   readonly stats: Pick<StatStorage, 'query' | 'latest'>;
@@ -95,11 +93,11 @@ export class Services {
 
   /** @throws ShoalError `not_found`, `permission_denied` outside `reach` */
   async report(input: OperationInput<'service.report'>, scope?: ResolvedScope): Promise<ReportView> {
-    const { manifests, rollouts, nodes } = this.#deps;
+    const { rollouts, nodes } = this.#deps;
     scope?.check({ node: input.node });
     const service = await this.get(input.name, scope);
-    const { spec, blueprints } = await manifests.content(rollouts.head.latest);
-    const definitions = blueprints.get(spec.services[input.name]?.blueprint ?? '')?.reports ?? [];
+    const content = await rollouts.versions.presentContent();
+    const definitions = content?.blueprints.get(service.blueprint)?.reports ?? [];
     return collectReport(input, definitions, service.nodes, async (node, report, timeoutMs) =>
       nodes.ask(node).serviceReport(input.name, report, timeoutMs),
     );
@@ -110,10 +108,9 @@ export class Services {
     filter: Pick<OperationInput<'log.search'>, 'node' | 'service' | 'source'>,
     scope?: ResolvedScope,
   ): Promise<string[]> {
-    const { manifests, rollouts, nodes } = this.#deps;
-    const { active, latest } = rollouts.head;
-    const revisions = [...new Set([active, rollouts.newest?.undone ? active : latest])].filter(Boolean);
-    const contents = await Promise.all(revisions.map((revision) => manifests.content(revision)));
+    const { rollouts, nodes } = this.#deps;
+    const { versions } = rollouts;
+    const contents = [versions.goodContent ?? [], (await versions.presentContent()) ?? []].flat();
     const isAnyNode = filter.node === undefined && scope === undefined;
     const isSearched = (name: string, service: ServiceSpec): boolean =>
       (filter.service ?? name) === name &&
@@ -137,16 +134,14 @@ export class Services {
     return [...new Set(notes)];
   }
 
-  /** After a rollback, they are those of the revision that runs. */
   async #withAddresses(
     view: ServiceView,
     all: readonly NodeView[],
     scope: ResolvedScope | undefined,
   ): Promise<ServiceView> {
-    const { manifests, rollouts } = this.#deps;
-    const revision = rollouts.newest?.undone ? (rollouts.wanted ?? 0) : rollouts.head.latest;
-    if (revision === 0) return view;
-    const { spec, blueprints } = await manifests.content(revision);
+    const content = await this.#deps.rollouts.versions.presentContent();
+    if (content === undefined) return view;
+    const { spec, blueprints } = content;
     const service = spec.services[view.name];
     const blueprint = service && blueprints.get(service.blueprint);
     const members = view.nodes.filter(({ state }) => state !== 'stopped');
@@ -186,11 +181,10 @@ export class Services {
     readonly services: readonly (readonly [name: string, service: ServiceSpec])[];
     readonly known: KnownServices;
   }> {
-    const { manifests, rollouts, traffic: storage, now } = this.#deps;
+    const { rollouts, traffic: storage, now } = this.#deps;
     const { nodes: all, stats, alerts } = scope === undefined ? this.#deps : scopedSources(this.#deps, scope);
-    const { latest } = rollouts.head;
     const none = { spec: { services: {} } as Pick<Spec, 'services'>, blueprints: noBlueprints };
-    const { spec, blueprints } = latest === 0 ? none : await manifests.content(latest);
+    const { spec, blueprints } = (await rollouts.versions.presentContent()) ?? none;
     const since = now() - minuteMs;
     const totals = await this.#totals(since, scope);
     const nodes = all.views().sort((a, b) => natural.compare(a.name, b.name));

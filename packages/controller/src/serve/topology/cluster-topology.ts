@@ -20,7 +20,6 @@ import type {
 } from '../../observe/telemetry/storage.js';
 import { withCurrentRates } from '../../observe/telemetry/traffic/current-rates.js';
 import { isLinkDivision } from '../../observe/telemetry/traffic/period-counts.js';
-import type { Manifests } from '../../records/manifests/manifests.js';
 import type { Causes } from '../status/cluster-status.js';
 import { scopedSources } from '../status/scoped-sources.js';
 import { noRequests } from '../status/service-backends.js';
@@ -37,8 +36,7 @@ import { type Analysis, mostFaults, topologyView } from './topology-view.js';
 import { wiringOf } from './wiring.js';
 
 export interface ClusterTopologyDeps {
-  readonly manifests: Pick<Manifests, 'content'>;
-  readonly rollouts: ReleasesDeps['rollouts'] & Pick<Rollouts, 'newest' | 'head' | 'wanted'>;
+  readonly rollouts: ReleasesDeps['rollouts'] & Pick<Rollouts, 'versions'>;
   readonly nodes: Pick<Nodes, 'views'> & { readonly primaries: Pick<Nodes['primaries'], 'of'> };
   readonly traffic: Pick<TrafficStorage, 'query' | 'recentErrors' | 'recentLinkErrors' | 'recentSums'>;
   readonly stats: Pick<StatStorage, 'query' | 'latest'>;
@@ -96,8 +94,12 @@ export class ClusterTopology {
 
   /** The start and the end of a rollout show at once. */
   #keyOf(scope: ResolvedScope | undefined): string {
-    const { head, current } = this.#deps.rollouts;
-    return JSON.stringify([scope?.scope, head.latest, current.map(({ status, queued }) => queued ?? status)]);
+    const { versions, current } = this.#deps.rollouts;
+    return JSON.stringify([
+      scope?.scope,
+      versions.latest,
+      current.map(({ status, queued }) => queued ?? status),
+    ]);
   }
 
   async #findCauses(scope: ResolvedScope | undefined): Promise<Causes> {
@@ -168,11 +170,8 @@ export class ClusterTopology {
     return entries.filter((name) => !called.has(name));
   }
 
-  /** After a rollback, it is that of the revision that runs. */
   async #content(): Promise<SpecContent> {
-    const { rollouts, manifests } = this.#deps;
-    const revision = (rollouts.newest?.undone && rollouts.wanted) || rollouts.head.latest;
-    return revision === 0 ? noContent : manifests.content(revision);
+    return (await this.#deps.rollouts.versions.presentContent()) ?? noContent;
   }
 
   async #snapshot(scope: ResolvedScope | undefined): Promise<Snapshot> {

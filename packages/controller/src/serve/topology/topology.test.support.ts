@@ -12,7 +12,9 @@ import {
 } from '@shoal/common';
 import type { Test } from 'tap';
 import { ResolvedScope } from '../../base/callers/resolved-scope.js';
+import type { ServiceVersions } from '../../fleet/rollout/service-versions.js';
 import type { RolloutState } from '../../fleet/rollout/state.js';
+import { versionsOf } from '../../fleet/rollout/versions.test.support.js';
 import type { RecentTraffic } from '../../observe/telemetry/storage.js';
 import {
   openTraffic,
@@ -51,18 +53,10 @@ export class TestCluster {
   alerts: Notice[] = [];
   slow: RecentTraffic[] = [];
   readonly rollouts: {
-    newest: undefined;
-    wanted: number;
     current: RolloutState[];
-    head: { latest: number; active: number };
+    versions: ServiceVersions;
     read: ClusterTopologyDeps['rollouts']['read'];
-  } = {
-    newest: undefined,
-    head: { latest: 2, active: 1 },
-    wanted: 2,
-    current: [],
-    read: async () => undefined,
-  };
+  } = { current: [], versions: versionsOf({ latest: 0, active: 0 }), read: async () => undefined };
   readonly traffic: OpenTrafficStorage;
   readonly content: SpecContent;
   #sequence = 0;
@@ -95,10 +89,8 @@ export class TestCluster {
         drainAsked: [],
       });
     }
+    this.rollouts.versions = versionsOf({ latest: 2, active: 2 }, [], { spec, blueprints, secrets: {} });
     this.topology = new ClusterTopology({
-      manifests: {
-        content: async () => ({ spec, blueprints, secrets: {} }),
-      },
       rollouts: this.rollouts,
       nodes: {
         views: () => [...this.nodes.values()],

@@ -12,6 +12,7 @@ import type { Actor } from '../../base/callers/actor.js';
 import type { SpecChanges } from '../../changes/spec-changes.js';
 import type { SpecPlanner } from '../../changes/spec-planner.js';
 import type { Nodes } from '../../fleet/nodes/nodes.js';
+import type { Rollouts } from '../../fleet/rollout/rollouts.js';
 import type { Revisions } from '../../records/manifests/revisions.js';
 import { unifiedDiff } from '../../records/manifests/unified-diff.js';
 import type { Secrets } from '../../records/vault/secrets.js';
@@ -21,7 +22,8 @@ import { type Proposal, propose } from './propose.js';
 export interface AdoptionsDeps {
   readonly clusterName: string;
   readonly nodes: Pick<Nodes, 'view' | 'ask'>;
-  readonly revisions: Pick<Revisions, 'head' | 'record'>;
+  readonly revisions: Pick<Revisions, 'record'>;
+  readonly rollouts: Pick<Rollouts, 'versions'>;
   readonly planner: Pick<SpecPlanner, 'plan'>;
   readonly specChanges: Pick<SpecChanges, 'apply'>;
   readonly vault: Pick<Vault, 'holds'>;
@@ -73,7 +75,7 @@ export class Adoptions {
         5,
       )} on ${node}`;
     // The whole spec would undo what another service's failed release has left.
-    const edit = (await this.#deps.revisions.head()).value.open && { editOf: basedOn };
+    const edit = basedOn > 0 && { editOf: basedOn };
     return this.#deps.specChanges.apply({ spec, file, reason, basedOn, ...edit, confirmed: true }, actor);
   }
 
@@ -84,7 +86,7 @@ export class Adoptions {
     const { nodes, revisions, vault, clusterName } = this.#deps;
     const node = nodes.view(request.node);
     const { adoptable, warnings } = select(await nodes.ask(node.name).findPrograms(), request);
-    const basedOn = (await revisions.head()).value.latest;
+    const basedOn = this.#deps.rollouts.versions.latest;
     const before = basedOn === 0 ? '' : (await revisions.record(basedOn)).spec;
     const base = before || editYaml('', { cluster: clusterName, services: {} });
     const { spec, trial, programs, secrets } = await propose(base, adoptable, { node, vault });

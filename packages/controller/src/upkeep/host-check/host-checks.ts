@@ -17,11 +17,11 @@ import {
 import type { GrowthGate } from '../../fleet/license/growth-gate.js';
 import type { ClusterNetwork } from '../../fleet/network/cluster-network.js';
 import type { Nodes } from '../../fleet/nodes/nodes.js';
+import type { Rollouts } from '../../fleet/rollout/rollouts.js';
 import type { CommandAddresses } from '../../people/cli-login/command-addresses.js';
 import type { GossipMembership } from '../../records/cluster/gossip-membership.js';
 import { checkSiteName, controllerName } from '../../records/cluster/node-record.js';
 import type { Manifests } from '../../records/manifests/manifests.js';
-import type { Revisions } from '../../records/manifests/revisions.js';
 import type { Packages } from '../packages/packages.js';
 import { exceededLimits } from './exceeded-limits.js';
 import { plannedServices } from './planned-services.js';
@@ -39,7 +39,7 @@ export interface HostChecksDeps {
   readonly membership: Pick<GossipMembership, 'address' | 'pingPacket'>;
   readonly nodes: Pick<Nodes, 'has' | 'view' | 'views' | 'places' | 'ask'>;
   readonly network: Pick<ClusterNetwork, 'plan' | 'listing'>;
-  readonly revisions: Pick<Revisions, 'head'>;
+  readonly rollouts: Pick<Rollouts, 'versions'>;
   readonly manifests: Pick<Manifests, 'content'>;
   readonly growth: Pick<GrowthGate, 'limits'>;
   readonly packages: Pick<Packages, 'forHost'>;
@@ -56,15 +56,15 @@ export class HostChecks {
 
   /** What these hosts need to join and to run the active revision. Throws `site-name-invalid`. */
   async requirements(input: OperationInput<'host.requirements'>): Promise<HostRequirementsView> {
-    const { cluster, addresses, nodes, revisions, manifests, growth, now } = this.#deps;
-    const { active, latest } = (await revisions.head()).value;
-    const servicesOn = plannedServices(active === 0 ? undefined : await manifests.content(active));
+    const { cluster, addresses, nodes, rollouts, growth, now } = this.#deps;
+    const { goodContent, goodRevisions, latest } = rollouts.versions;
+    const servicesOn = plannedServices(goodContent);
     const places = input.hosts.map((host) => ({ site: 'default', ...host }));
     for (const { site } of places) checkSiteName(site);
     const { limits } = growth;
     const exceeded = exceededLimits(places, nodes.places(), limits);
     // A firewall may be why the newest revision was rolled back.
-    const inboundOn = await this.#inbound([active, latest], places);
+    const inboundOn = await this.#inbound([...goodRevisions, latest], places);
     const hosts: PlannedHostView[] = [];
     for (const [index, place] of places.entries()) {
       const node = nodes.has(place.name) ? nodes.view(place.name) : null;

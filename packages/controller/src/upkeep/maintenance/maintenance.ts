@@ -44,7 +44,7 @@ export interface MaintenanceDeps extends TaskSenderDeps {
   readonly roster?: Pick<Roster, 'members'> | undefined;
   readonly nodes: Nodes;
   readonly drains: Pick<DrainRequests, 'add' | 'forMaintenance'>;
-  readonly rollouts: Pick<Rollouts, 'running' | 'current' | 'head'>;
+  readonly rollouts: Pick<Rollouts, 'running' | 'current' | 'versions'>;
   readonly manifests: Pick<Manifests, 'spec'>;
   /** Shared with rollouts, so that the two never start at the same time. */
   readonly queue: SerialQueue;
@@ -209,7 +209,7 @@ export class Maintenance {
   }
 
   get #spec(): Spec | undefined {
-    return this.#deps.manifests.spec(this.#deps.rollouts.head.active);
+    return this.#deps.manifests.spec(this.#deps.rollouts.versions.lastSuccess);
   }
 
   #gate(batch: number): GatePolicy {

@@ -24,14 +24,13 @@ export function concerns(
 /** Whether a rollout and a run can't change nodes at the same time. */
 function conflicts(state: RolloutState, { kind, params }: Work, spec: Spec | undefined): boolean {
   // The rollout of a whole spec also checks and repairs the services that it doesn't change.
-  const isWhole = !state.isPartial && state.policy.only === undefined;
+  const isWhole = false;
   return kind !== 'service' || isWhole || concerns(state, params['service'] ?? '', spec);
 }
 
 /** Whether a run in progress keeps a rollout from changing nodes. The restart of an unrelated service gives way to a rollback. */
 export function holdsUp(work: Work, state: RolloutState, spec: Spec | undefined): boolean {
-  const isRollback = state.status === 'undoing' || state.policy.isUndo;
-  return conflicts(isRollback ? { ...state, isPartial: true } : state, work, spec);
+  return conflicts(state, work, spec);
 }
 
 /** Whether a run has to wait for a rollout that hasn't ended. */

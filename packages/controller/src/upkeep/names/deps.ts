@@ -22,7 +22,7 @@ export interface NamesDeps {
   readonly membership: Pick<Membership, 'member'>;
   readonly revisions: Pick<Revisions, 'record'>;
   readonly manifests: Pick<Manifests, 'content'>;
-  readonly rollouts: Pick<Rollouts, 'head' | 'running' | 'changes' | 'onCommit'>;
+  readonly rollouts: Pick<Rollouts, 'versions' | 'running' | 'changes' | 'onCommit'>;
   readonly specChanges: Pick<SpecChanges, 'amend'>;
   readonly maintenance: Pick<Maintenance, 'checkNoRun'>;
   readonly timeline: Pick<Timeline, 'add'>;

@@ -42,7 +42,7 @@ export class HostNamesSender {
   async #update(): Promise<void> {
     const { nodes, rollouts, manifests } = this.#deps;
     const changing = rollouts.running.flatMap(({ from, revision }) => [from, revision]);
-    const revisions = [...new Set([rollouts.head.active, ...changing])].filter(Boolean);
+    const revisions = [...new Set([...rollouts.versions.goodRevisions, ...changing])].filter(Boolean);
     if (nodes.holds.isHeld || this.#upToDateWith === revisions.join()) return;
     const specs = await Promise.all(revisions.map(async (one) => (await manifests.content(one)).spec));
     this.#upToDateWith = revisions.join();

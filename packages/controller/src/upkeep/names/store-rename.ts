@@ -24,7 +24,7 @@ export async function storeRename(
   actor: Actor,
 ): Promise<{ readonly revision: number | null; readonly warnings: string[] }> {
   const { store, rollouts, revisions, manifests, specChanges } = deps;
-  const { latest, active } = rollouts.head;
+  const { latest, lastSuccess: active } = rollouts.versions;
   const inUse = await Promise.all([latest, active].filter(Boolean).map((one) => manifests.content(one)));
   const isNamed = (name: string) =>
     inUse.some(({ spec, written = spec }) => namedNodes(spec).has(name) || namedNodes(written).has(name));
@@ -68,7 +68,7 @@ export async function storeRename(
 async function moveKeys({ store, rollouts, nodes }: NamesDeps, { from, to }: Rename): Promise<Transaction> {
   const record = await getJson<NodeRecord>(store, keys.node(from));
   if (record === undefined) throw busy(from);
-  const formerNames = [...(record.value.formerNames ?? []), { name: from, until: rollouts.head.latest }];
+  const formerNames = [...(record.value.formerNames ?? []), { name: from, until: rollouts.versions.latest }];
   const certificates = nodes.certificates.allOf(record.value);
   const writes: Write[] = [
     { type: 'delete', key: keys.node(from) },

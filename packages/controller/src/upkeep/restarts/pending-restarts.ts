@@ -25,7 +25,7 @@ const leastGapMs = 3000;
 export interface PendingRestartsDeps {
   readonly maintenance: Pick<Maintenance, 'blockingRollout' | 'start' | 'view'>;
   readonly nodes: Nodes;
-  readonly rollouts: Pick<Rollouts, 'head' | 'current'>;
+  readonly rollouts: Pick<Rollouts, 'versions' | 'current'>;
   readonly manifests: Pick<Manifests, 'spec' | 'content'>;
   readonly isPaused: () => boolean;
   readonly logger: Logger;
@@ -92,7 +92,7 @@ export class PendingRestarts {
 
   #awaitedRollout({ service, command }: RestartPlan): RolloutState | undefined {
     const { maintenance, rollouts, manifests } = this.#deps;
-    const spec = manifests.spec(rollouts.head.active);
+    const spec = manifests.spec(rollouts.versions.lastSuccess);
     // A run would block the rollback of a change that is still watched.
     const watched = rollouts.current.find(
       (one) => one.watch?.status === 'watching' && concerns(one, service, spec),
@@ -125,8 +125,8 @@ export class PendingRestarts {
 
   async #plans(): Promise<RestartPlan[]> {
     const { nodes, rollouts, manifests, maintenance, now } = this.#deps;
-    if (this.#outdated.size === 0 || rollouts.head.active === 0) return [];
-    const { spec, blueprints } = await manifests.content(rollouts.head.active);
+    if (this.#outdated.size === 0 || rollouts.versions.lastSuccess === 0) return [];
+    const { spec, blueprints } = await manifests.content(rollouts.versions.lastSuccess);
     const pause = pauseAfter(maintenance.view(), now());
     return planRestarts({
       nodes: nodes.views(),

@@ -59,7 +59,7 @@ export function controlRequest(
 export interface ServiceControlDeps {
   readonly maintenance: Pick<Maintenance, 'register' | 'start'>;
   readonly nodes: Nodes;
-  readonly rollouts: Pick<Rollouts, 'head' | 'ownerOf'>;
+  readonly rollouts: Pick<Rollouts, 'versions'>;
   readonly manifests: Pick<Manifests, 'content'>;
 }
 
@@ -175,7 +175,7 @@ export class ServiceControl {
     const { manifests, rollouts } = this.#deps;
     scope?.check({ service: name });
     for (const node of named) scope?.checkChange(node, name);
-    const revision = rollouts.ownerOf(name)?.revision ?? rollouts.head.latest;
+    const revision = rollouts.versions.rolloutOf(name)?.revision ?? rollouts.versions.latest;
     const content = revision === 0 ? undefined : await manifests.content(revision);
     const services = content?.spec.services ?? {};
     const service = Object.hasOwn(services, name) ? services[name] : undefined;

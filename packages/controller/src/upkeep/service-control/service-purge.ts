@@ -13,7 +13,7 @@ import type { Manifests } from '../../records/manifests/manifests.js';
 
 export interface ServicePurgeDeps {
   readonly nodes: Nodes;
-  readonly rollouts: Pick<Rollouts, 'head' | 'running'>;
+  readonly rollouts: Pick<Rollouts, 'versions' | 'running'>;
   readonly manifests: Pick<Manifests, 'content'>;
 }
 
@@ -56,7 +56,7 @@ export class ServicePurge {
   async #checkRemoved(name: string, chosen: readonly string[]): Promise<void> {
     const { nodes, rollouts, manifests } = this.#deps;
     const views = chosen.map((node) => nodes.view(node));
-    const { latest } = rollouts.head;
+    const { latest } = rollouts.versions;
     const services = latest === 0 ? {} : ((await manifests.content(latest))?.spec.services ?? {});
     const service = Object.hasOwn(services, name) ? services[name] : undefined;
     const users = views.flatMap((node) => (service && runsOn(service, node) ? node.name : []));
@@ -64,8 +64,8 @@ export class ServicePurge {
       throw new ShoalError('service-purge-blocked', `The spec still has ${name} on ${listed(users, 5)}`, {
         hint: 'Remove it from the spec first, or name the nodes that no longer run it.',
       });
-    // A rollback would start the service again, without its data. That of a whole spec can bring back any service.
-    const busy = rollouts.running.find((one) => !one.isPartial || one.services.includes(name));
+    // A rollback would start the service again, without its data.
+    const busy = rollouts.running.find((one) => one.services.includes(name));
     if (busy !== undefined)
       throw new ShoalError('service-purge-blocked', `Revision ${busy.revision} is being rolled out`, {
         hint: waitHint(busy),

@@ -35,7 +35,7 @@ const kind: MaintenanceKind = {
 export interface SystemUpdatesDeps {
   readonly maintenance: Pick<Maintenance, 'register' | 'plan' | 'start' | 'checkNoRun'>;
   readonly nodes: Pick<Nodes, 'sessions' | 'measured' | 'view' | 'presence'>;
-  readonly rollouts: Pick<Rollouts, 'head'>;
+  readonly rollouts: Pick<Rollouts, 'versions'>;
   readonly manifests: Pick<Manifests, 'content'>;
   readonly now: () => number;
 }
@@ -108,9 +108,9 @@ export class SystemUpdates {
 
   /** Services that pass on requests and have no other service in front of them, so a drain has no effect. */
   async #exposedBalancers(): Promise<string[]> {
-    const { manifests, rollouts } = this.#deps;
-    if (rollouts.head.active === 0) return [];
-    const graph = serviceGraph(await manifests.content(rollouts.head.active));
+    const { goodContent } = this.#deps.rollouts.versions;
+    if (goodContent === undefined) return [];
+    const graph = serviceGraph(goodContent);
     const balancers = new Set(graph.edges('backend').map(({ from }) => from));
     return [...balancers].filter((name) => graph.to(name, 'backend').length === 0);
   }

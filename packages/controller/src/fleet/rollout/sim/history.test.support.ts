@@ -127,7 +127,7 @@ export class History implements ModelWorld {
     if (chance(0.3)) {
       const edited = [...new Set([this.#pick(names), ...(chance(0.25) ? [this.#pick(names)] : [])])];
       const nodes = chance(0.3) ? [this.#pick(['n0', 'n1', 'n2'])] : [];
-      this.#bad.set(this.#controller.rollouts.head.latest + 1, nodes);
+      this.#bad.set(this.#controller.rollouts.versions.latest + 1, nodes);
       await this.#change(edited, this.#pick(strategies), edited.length === 1 && chance(0.8));
     }
     if (chance(0.2)) await this.#request(this.#pick(this.#controller.rollouts.current));
@@ -150,8 +150,9 @@ export class History implements ModelWorld {
   #change(edited: readonly string[], rollout: RolloutPolicy, isCommand = false): Promise<void> {
     const { rollouts, queue } = this.#controller;
     return queue.run(async () => {
-      const revision = rollouts.head.latest + 1;
-      const services = revision === 1 ? {} : { ...(await this.#controller.servicesAt(rollouts.wanted)) };
+      const revision = rollouts.versions.latest + 1;
+      const services =
+        revision === 1 ? {} : { ...(await this.#controller.servicesAt(rollouts.versions.wanted)) };
       for (const name of edited) {
         const params = {
           code: 0,
@@ -168,11 +169,13 @@ export class History implements ModelWorld {
         `${isCommand ? 'deploy' : 'apply'} ${revision}: ${versions} ${JSON.stringify(rollout)}, bad on [${this.#bad.get(revision)}]`,
       );
       const policy = policyOf({ nodeDeadline: '20s', watch: '0s', ...rollout });
+      // A whole spec also says what should become of the versions that unsuccessful rollouts have left.
+      const expected = [...edited, ...(isCommand ? [] : await rollouts.changes.leftovers())];
       await this.#controller.commit(services, { ...policy, ...(isCommand && { only: edited }) });
-      const { services: owned = [] } = rollouts.newest ?? {};
+      const { services: owned = [] } = rollouts.find(revision) ?? {};
       this.#check(
-        !isCommand || owned.every((name) => edited.includes(name)),
-        `deploy ${revision} takes ${owned}`,
+        owned.join() === [...new Set(expected)].sort().join(),
+        `${revision} edits ${edited}, but owns ${owned}`,
       );
     });
   }
@@ -198,6 +201,12 @@ export class History implements ModelWorld {
     }
     await setImmediate();
     await this.#controller.queue.idle();
+    const good = this.#controller.rollouts.versions.goodContent?.spec.services ?? {};
+    for (const name of Object.keys(placed))
+      this.#check(
+        versionOf(good[name]) === (this.#released.get(name) ?? 'absent'),
+        `${name} ${versionOf(good[name])} counts as good`,
+      );
   }
 
   /** Call it whenever a rollout is stored. */
@@ -212,11 +221,14 @@ export class History implements ModelWorld {
       if (status === 'succeeded' && before?.status !== status)
         this.#released.set(name, versionOf(spec[name]));
     }
+    const hasServices = ({ node }: { readonly node: string }): boolean =>
+      services.some(
+        (name) => placed[name]?.nodes === 'all' || placed[name]?.nodes?.toString().includes(node),
+      );
+    this.#check(nodes.every(hasServices), `${revision} counts nodes without its services`);
     if (before?.status === status && !before.queued === !queued) return;
     this.#note(`${revision} [${services}] ${status}${queued ? ', queued' : ''} ${state.waits || cause}`);
-    this.seen.add(
-      `${state.policy.isCorrection ? 'correction' : queued ? 'queued' : state.isPartial ? 'partial' : 'whole'} ${status}`,
-    );
+    this.seen.add(`${state.policy.isCorrection ? 'correction' : queued ? 'queued' : 'started'} ${status}`);
     if (!before?.queued || queued) return;
     for (const name of services) {
       for (const value of Object.values(spec[name]?.params ?? {})) {
@@ -267,7 +279,7 @@ export class History implements ModelWorld {
   }
 
   async #checkSpec(): Promise<void> {
-    const spec = await this.#controller.servicesAt(this.#controller.rollouts.wanted);
+    const spec = await this.#controller.servicesAt(this.#controller.rollouts.versions.wanted);
     for (const name of Object.keys(placed))
       this.#check(
         versionOf(spec[name]) === (this.#released.get(name) ?? 'absent'),
@@ -283,6 +295,6 @@ export class History implements ModelWorld {
         this.#check(versionOf(running.get(name)) === wanted, `${node} doesn't end with ${name} ${wanted}`);
       }
     }
-    this.#check(!this.#controller.targets.hasExceptions, 'the targets keep their exceptions');
+    this.#check(this.#controller.targets.revisions().size === 1, 'the targets keep their entries');
   }
 }

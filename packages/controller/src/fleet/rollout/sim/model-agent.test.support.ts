@@ -36,10 +36,9 @@ export class ModelAgent {
     return this.#works.length > 0;
   }
 
-  offered({ manifest: signed, parts = [], hash = '', attempt = 0, retryFailed }: Offer): void {
+  offered({ manifest: signed, parts = [], hash = '', attempt = 0 }: Offer): void {
     const manifest = JSON.parse(Buffer.from(signed?.payload ?? '').toString()) as Manifest;
     [this.#offered, this.#attempt] = [manifest, attempt];
-    if (parts.length === 0 && this.#lastFailed?.hash === hash && !retryFailed) return;
     const wanted = (name: string) => manifest.services.find((one) => one.name === name);
     const differs = (name: string, entry: ManifestService | undefined) =>
       serviceHash(wanted(name)) !== serviceHash(entry);
@@ -49,7 +48,7 @@ export class ModelAgent {
         differs(name, this.running.get(name)) && this.#works.every(({ entries }) => !entries.has(name)),
     );
     const named = parts.flatMap(({ services = [] }) => services);
-    for (const part of parts.length > 0 ? parts : [{ attempt }]) {
+    for (const part of parts) {
       const own = due.filter((name) =>
         part.services?.length ? part.services.includes(name) : !named.includes(name),
       );

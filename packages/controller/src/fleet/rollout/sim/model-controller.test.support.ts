@@ -135,8 +135,7 @@ export class ModelController {
   /** Must be called within the queue. */
   async commit(services: Spec['services'], policy: Policy): Promise<number> {
     const { blueprints, now } = this.#world;
-    const head = await this.#revisions.head();
-    const revision = head.value.latest + 1;
+    const revision = this.rollouts.versions.latest + 1;
     const spec = { cluster: 'c', services };
     const { hashes, writes } = snapshotBlueprints(spec, blueprints);
     const record = {
@@ -146,16 +145,20 @@ export class ModelController {
       spec: JSON.stringify(spec),
       blueprints: hashes,
     };
-    const begun = beginRollout({ revision, from: head.value.active, at: now * 1000, policy });
+    const begun = beginRollout({ revision, from: 0, at: now * 1000, policy });
     this.#manifests.parsed(record.spec, spec);
-    await this.rollouts.commit(begun, { spec, blueprints, secrets: {} }, head, {
-      writes: [...writes, putJson(keys.revision(revision), record)],
-    });
+    await this.rollouts.commit(
+      begun,
+      { spec, blueprints, secrets: {} },
+      {
+        writes: [...writes, putJson(keys.revision(revision), record)],
+      },
+    );
     return revision;
   }
 
   async #takeBack(revisions: ServiceRevisions): Promise<void> {
-    const services = { ...(await this.servicesAt(this.rollouts.wanted)) };
+    const services = { ...(await this.servicesAt(this.rollouts.versions.wanted)) };
     for (const [name, revision] of Object.entries(revisions)) {
       const old = (await this.servicesAt(revision))[name];
       if (old) services[name] = old;

@@ -29,13 +29,7 @@ t.test(
       t.strictSame(history.problems.slice(0, 3), [], `seed ${seed}`);
     }
     if (first === last) return;
-    for (const situation of [
-      'whole failed',
-      'partial failed',
-      'partial superseded',
-      'queued failed',
-      'correction succeeded',
-    ])
+    for (const situation of ['started failed', 'started superseded', 'queued failed', 'correction succeeded'])
       t.ok(seen.has(situation), situation);
   },
 );

@@ -15,10 +15,10 @@ t.test('undoing a revision is only offered while the evidence points to it', asy
       isBusy,
     }));
     watch = nextWatch(watch, 0, all, () => 'it has data');
-    return badChange({ revision: 3, from: 2, watch } as RolloutState, 0).map(({ text, undo }) => [
-      text,
-      undo,
-    ]);
+    return badChange(
+      { revision: 3, from: 2, watch, services: ['app'] as readonly string[] } as RolloutState,
+      0,
+    ).map(({ text, undo }) => [text, undo]);
   };
   const unclear = [['app answers worse than before', undefined]];
   t.same(offer(['bad', 'fine', 'fine']), unclear, 'one frozen backend');
@@ -27,7 +27,7 @@ t.test('undoing a revision is only offered while the evidence points to it', asy
   t.same(offer(['doubt', 'doubt', 'doubt']), unclear, 'its database has failed');
 });
 
-t.test('after other changes, only its own services are to be undone', async (t) => {
+t.test('only its own services are to be undone', async (t) => {
   const watch = { status: 'alerted', until: 1, service: 'lb', text: '' };
   const rollout = {
     revision: 3,
@@ -36,8 +36,5 @@ t.test('after other changes, only its own services are to be undone', async (t) 
     policy: {},
     services: ['shop'] as readonly string[],
   } as RolloutState;
-  t.same(
-    [true, false].map((isNewest) => badChange(rollout, 0, isNewest)[0]?.undoCommand),
-    [undefined, 'shoal revision restore 2 --service shop'],
-  );
+  t.equal(badChange(rollout, 0)[0]?.undoCommand, 'shoal revision restore 2 --service shop');
 });

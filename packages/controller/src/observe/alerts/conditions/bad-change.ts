@@ -3,12 +3,8 @@ import type { RolloutState } from '../../../fleet/rollout/state.js';
 import { alertMs } from '../../watch/after-end.js';
 import type { MeasuredCondition } from '../alert-codes.js';
 
-/** Services went bad after the newest rollout, and the watch has left the decision to a person. */
-export function badChange(
-  rollout: RolloutState | undefined,
-  now: number,
-  isNewest = true,
-): MeasuredCondition[] {
+/** Services went bad after a rollout, and the watch has left the decision to a person. */
+export function badChange(rollout: RolloutState | undefined, now: number): MeasuredCondition[] {
   if (rollout?.watch?.status !== 'alerted' || now >= rollout.watch.until + alertMs) return [];
   const { revision, from, watch } = rollout;
   return [
@@ -19,9 +15,7 @@ export function badChange(
       details: watch.text,
       nodes: [],
       ...(!watch.isCauseUnclear && { undo: from }),
-      ...((rollout.isPartial || !isNewest) && {
-        undoCommand: restoreCommand({ ...rollout, isPartial: true }, from),
-      }),
+      undoCommand: restoreCommand(rollout, from),
     },
   ];
 }

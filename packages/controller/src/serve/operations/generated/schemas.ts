@@ -702,8 +702,9 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
       isPartial: {
         type: 'boolean',
         description:
-          "It ran beside other changes, so `from` and `revision` may also differ in services that it didn't change.",
+          'Other revisions lie between `from` and it, or have followed it. To undo it, restore only its `services`.',
       },
+      settings: { type: 'boolean', description: 'It also changes `network`, `offSite` or `hostsFile`.' },
       status: {
         type: 'string',
         enum: [
@@ -4193,8 +4194,9 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
       isPartial: {
         type: 'boolean',
         description:
-          "It ran beside other changes, so `from` and `revision` may also differ in services that it didn't change.",
+          'Other revisions lie between `from` and it, or have followed it. To undo it, restore only its `services`.',
       },
+      settings: { type: 'boolean', description: 'It also changes `network`, `offSite` or `hostsFile`.' },
       status: {
         type: 'string',
         enum: [
@@ -8034,6 +8036,11 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
             'Only these services. One that the revision lacks is removed. Default: the whole spec.',
           minItems: 1,
           maxItems: 1000,
+        },
+        settings: {
+          type: 'boolean',
+          description:
+            "Restore `network`, `offSite` and `hostsFile`, and leave the services alone that `services` doesn't name.",
         },
         pastMigrations: { type: 'boolean', description: 'With `services`: as for `release.restore`.' },
       },

@@ -43,6 +43,10 @@ export interface Offer {
    * Applied side by side. With parts, `attempt` and `revision` are the highest of theirs, and `gate` and `retry_failed` aren't used.
    */
   'parts'?: (_shoal_v1_OfferPart)[];
+  /**
+   * The manifest has services from several revisions, so `revision` doesn't identify their versions.
+   */
+  'mixed'?: (boolean);
   '_compressed'?: "compressed";
 }
 
@@ -81,5 +85,9 @@ export interface Offer__Output {
    * Applied side by side. With parts, `attempt` and `revision` are the highest of theirs, and `gate` and `retry_failed` aren't used.
    */
   'parts': (_shoal_v1_OfferPart__Output)[];
+  /**
+   * The manifest has services from several revisions, so `revision` doesn't identify their versions.
+   */
+  'mixed': (boolean);
   '_compressed'?: "compressed";
 }
