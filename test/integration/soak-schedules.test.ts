@@ -68,6 +68,16 @@ t.test('service must resume during a fault, unless two hosts of one kind are los
   t.equal(failingAt(230, fault('n2', 11, 100)), 'not-resumed');
 });
 
+t.test('writes may fail during a cut link only while the third data node is drained', async (t) => {
+  const cut = { ...fault('n2/n3', 10, 100, 'write-failover'), action: 'cut' };
+  const withDrained = (host: string, to: number) =>
+    checks(checkRequests(history([failed(90)], cut, { ...fault(host, 5, to, 'none'), action: 'drain' })));
+  t.same(
+    [withDrained('n1', 100), withDrained('n2', 100), withDrained('n1', 20)],
+    ['', 'not-resumed', 'not-resumed'],
+  );
+});
+
 t.test('writes that hang until the fault ends have not resumed', async (t) => {
   const hangingUntil = (second: number, ...more: Span[]) =>
     checks(

@@ -60,6 +60,22 @@ function excuses(faults: readonly Span[], statuses: readonly StatusSample[] = []
   return [...failovers, ...outages(faults, statuses)];
 }
 
+/**
+ * If the two primaries are at the ends of a cut link, only the third data node reaches both. While an operator has drained
+ * that one, no instance is left that can write.
+ */
+function withoutWriter({ spans }: History): Interval[] {
+  const cuts = spans.filter(({ action, hosts }) => action === 'cut' && !hosts.some(isBalancer));
+  const drains = spans.filter(({ action, hosts }) => action === 'drain' && !hosts.some(isBalancer));
+  return cuts.flatMap((cut) =>
+    drains
+      .filter(({ hosts }) => !hosts.some((host) => cut.hosts.includes(host)))
+      .map((drain) => ({ from: Math.max(cut.from, drain.from), to: Math.min(cut.to, drain.to) }))
+      .filter(({ from, to }) => from < to)
+      .map(({ from, to }) => ({ from, to: to + failoverMs })),
+  );
+}
+
 /** A switchover ends PostgreSQL's open connections, so each writer can lose the one request between two primaries. */
 function isAtSwitchover(request: Request, { requests }: History): boolean {
   if (!request.error?.includes('psycopg2')) return false;
@@ -90,7 +106,7 @@ function stalledAt(gaps: readonly Interval[], allowed: readonly Interval[]): num
 /** Operations alone fail no request, and service resumes after faults. */
 export function checkRequests(history: History): Finding[] {
   const faults = faultsOf(history);
-  const ofWrites = excuses(faults, history.statuses);
+  const ofWrites = [...excuses(faults, history.statuses), ...withoutWriter(history)];
   const ofReads = excuses(faults.filter(({ impact }) => impact === 'failover'));
   const failed = history.requests.filter(
     (one) =>
