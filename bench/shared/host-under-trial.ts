@@ -70,9 +70,7 @@ export class HostUnderTrial {
 
   /** Offers a manifest, and resolves when it is in force. */
   async converge(manifest: Manifest): Promise<void> {
-    await this.#settled(() =>
-      this.#converger.offer(manifest, manifestHash(manifest), { retryFailed: false }),
-    );
+    await this.#settled(() => this.#converger.offer(manifest, manifestHash(manifest), {}));
   }
 
   /** Lets one backend be drained, or none; resolves when the balancer has heeded it. */

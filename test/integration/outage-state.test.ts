@@ -183,7 +183,10 @@ await t.test('without its node list, a node admits no new member to a pool', pat
   await pooled('n1 n2 n3 ');
 });
 
-const [begin, journal] = ['converge/attempt/attempt.json', 'converge/attempt/journal'];
+const [begin, journal] = [
+  'converge/side-attempts/app.part/attempt.json',
+  'converge/side-attempts/app.part/journal',
+];
 for (const [kind, names, damage] of [
   ['an empty journal', [begin, journal], (name: string) => n1.write(name, '')],
   [

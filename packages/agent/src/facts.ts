@@ -46,7 +46,7 @@ export function gossipFacts({ node, identity, lease, converger, releases }: Agen
     tier,
     lease: { state, leftMs: (expiresAt ?? trustedTime) - trustedTime },
     revision: Number(runningRevision ?? 0),
-    mix: converger.hasParts ? runningHash : undefined,
+    mix: converger.isMixed ? runningHash : undefined,
     services: (services ?? []).map(({ service = '', health = '' }) => ({ name: service, health })),
     ports: listeningPorts(
       converger.inForce(),

@@ -163,7 +163,6 @@ export class FakeController {
       manifest: signDocument(manifest, key),
       hash: manifestHash(manifest),
       revision: manifest.revision,
-      retryFailed: false,
       parts: [],
     };
   }

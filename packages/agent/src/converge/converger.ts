@@ -24,16 +24,16 @@ import type { CallProxies } from './proxy/call-proxies.js';
 
 /** How a manifest was offered. */
 export interface OfferOptions {
-  /** Apply it even though it failed on this node before. */
-  readonly retryFailed: boolean;
-  /** The controller's number for this offer, which failures refer to. Default 0. */
+  /** The number of the request, which failures refer to. What has failed is only tried again by a higher one. Default 0. */
   readonly attempt?: number;
   /** Values of the secrets in the manifest. Default: none. */
   readonly secrets?: readonly SecretValue[];
   /** How to compare traffic after the change; absent: with the defaults. */
   readonly gate?: GatePolicy;
-  /** They replace `retryFailed` and `gate`. Default: none. */
+  /** They replace `gate`. Default: one part with all services. */
   readonly parts?: readonly OfferPart[];
+  /** See `Offer.mixed`. Default: false. */
+  readonly isMixed?: boolean;
 }
 
 /**
@@ -51,7 +51,7 @@ export interface Converger {
   stop(): Promise<void>;
   /**
    * Starts to apply a manifest with a verified signature. Does nothing if it is already running, or if this
-   * content failed here before and `retryFailed` isn't set. `acceptedHash` is its content hash.
+   * request has failed here before. `acceptedHash` is its content hash.
    */
   offer(manifest: Manifest, acceptedHash: string, options: OfferOptions): void;
   /** Replaces the controller's certificates and challenges. Services get them like changed members. */
@@ -95,7 +95,7 @@ export interface Converger {
   /** The highest revision that was offered since the agent started, even if it was rolled back. */
   readonly newestOffered?: Manifest | undefined;
   /** Whether the last offer had parts. */
-  readonly hasParts?: boolean;
+  readonly isMixed?: boolean;
   /** The packages whose versions the manifest in force sets. Rejects if it can't be rendered. */
   pinnedPackages(): Promise<readonly string[]>;
   /** Installs a package for the agent's own use, without those that it recommends. Rejects with a StepError. */

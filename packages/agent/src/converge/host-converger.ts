@@ -77,6 +77,7 @@ export interface ConvergerDeps extends ReportDeps {
 export class HostConverger implements Converger {
   readonly #deps: ConvergerDeps;
   newestOffered: Manifest | undefined;
+  isMixed = false;
 
   constructor(deps: ConvergerDeps) {
     this.#deps = deps;
@@ -149,15 +150,12 @@ export class HostConverger implements Converger {
 
   offer(manifest: Manifest, acceptedHash: string, options: OfferOptions): void {
     const { secrets, loop } = this.#deps;
-    const { retryFailed, attempt = 0, gate, parts = [] } = options;
+    const { attempt = 0, gate, parts = [], isMixed = false } = options;
+    this.isMixed = isMixed;
     secrets.accept(options.secrets ?? []);
     const judged = gate === undefined ? {} : { gate };
     if (manifest.revision >= (this.newestOffered?.revision ?? 0)) this.newestOffered = manifest;
-    loop.offer({ manifest, hash: acceptedHash, retryFailed, attempt, parts, ...judged });
-  }
-
-  get hasParts(): boolean {
-    return Boolean(this.#deps.loop.lastOffer?.parts?.length);
+    loop.offer({ manifest, hash: acceptedHash, attempt, parts, ...judged });
   }
 
   supply(supply: CredentialBundle): void {

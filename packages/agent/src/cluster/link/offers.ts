@@ -9,7 +9,6 @@ import {
   type StepEvent,
 } from '@shoal/common';
 import type { Converger } from '../../converge/converger.js';
-import { partsOf } from '../../converge/loop/pending-offer.js';
 import type { NodeIdentity } from '../../trust/enroll/stored-identity.js';
 import { openSealed } from '../../trust/secrets/open-sealed.js';
 import { type Refusal, refusalEvent, withRefusal } from './refusal.js';
@@ -55,7 +54,7 @@ export class Offers {
       if (reason === undefined) this.#accept(offer, manifest, identity);
       else {
         this.#heldBack = { offer, identity };
-        this.#refuse(offer, 'lease', reason, manifest);
+        this.#refuse(offer, 'lease', reason);
       }
     } catch (thrown) {
       const reason = ShoalError.from(thrown).message;
@@ -87,26 +86,20 @@ export class Offers {
 
   #accept(offer: Offer__Output, manifest: Manifest, identity: NodeIdentity): void {
     this.#refusal = undefined;
-    const { hash, retryFailed, attempt, gate, parts } = offer;
+    const { hash, attempt, gate, parts, mixed } = offer;
     const secrets = openSealed(offer.secrets, identity);
     const judged = gate === null ? {} : { gate };
     this.#options.converger.offer(manifest, hash, {
-      retryFailed,
       attempt,
       secrets,
       ...judged,
-      ...(parts.length > 0 && { parts }),
+      parts,
+      isMixed: mixed,
     });
   }
 
-  #refuse(
-    { hash, revision, attempt, parts }: Offer__Output,
-    step: string,
-    message: string,
-    manifest?: Manifest,
-  ): void {
-    const offered = manifest && partsOf({ manifest, hash, attempt, parts, retryFailed: false }, {});
-    this.#refusal = { hash, revision, attempt, message, step, parts: offered };
+  #refuse({ hash, revision, attempt }: Offer__Output, step: string, message: string): void {
+    this.#refusal = { hash, revision, attempt, message, step };
     this.#options.logger.error({ revision, reason: message }, 'an offered revision was rejected');
     this.#options.refused(refusalEvent(this.#refusal, Date.now()));
   }

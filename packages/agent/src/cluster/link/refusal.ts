@@ -1,5 +1,4 @@
-import { coded, type NodeReport, type ServiceChangeState, type StepEvent, serviceHash } from '@shoal/common';
-import { covers, hashIn, namesIn, type Part, union } from '../../converge/model/part.js';
+import { coded, type NodeReport, type StepEvent } from '@shoal/common';
 
 /**
  * An offer that was rejected before it started, because its manifest isn't trusted or the node has no lease.
@@ -11,8 +10,6 @@ export interface Refusal {
   readonly message: string;
   /** Step name in reports, since no step of the manifest was reached: `signature`, `lease`. */
   readonly step: string;
-  /** Absent if the manifest isn't trusted. */
-  readonly parts?: readonly Part[] | undefined;
 }
 
 /**
@@ -28,10 +25,8 @@ export function withRefusal(report: NodeReport, refusal: Refusal | undefined): N
     undone: true,
     untouched: true,
   };
-  const { services } = report.changes ?? {};
   return {
     ...report,
-    ...(services && { changes: { services: refuseChanges(services, refusal, failure) } }),
     failedHash: refusal.hash,
     failedRevision: refusal.revision,
     failure,
@@ -39,28 +34,6 @@ export function withRefusal(report: NodeReport, refusal: Refusal | undefined): N
     attempt: refusal.attempt,
     ...(report.state === 'IDLE' ? { state: 'FAILED' as const } : {}),
   };
-}
-
-/** Fails the services that the offer would have changed. Running changes and their failures stay as they are. */
-function refuseChanges(
-  known: readonly ServiceChangeState[],
-  { parts = [] }: Refusal,
-  failure: NonNullable<NodeReport['failure']>,
-): ServiceChangeState[] {
-  const names = union(
-    known.map(({ service = '' }) => service),
-    namesIn(parts[0]?.manifest ?? null),
-  );
-  return names.map((service) => {
-    const absent: ServiceChangeState = { service, runningHash: serviceHash(undefined), state: 'IDLE' };
-    const now = known.find((one) => one.service === service) ?? absent;
-    const part = parts.find((one) => covers(one, service));
-    if (part === undefined || now.state !== 'IDLE') return now;
-    const { manifest, revision, attempt = 0 } = part;
-    const failedHash = hashIn(manifest, service);
-    if (failedHash === now.runningHash || (now.failure && (now.failedAttempt ?? 0) >= attempt)) return now;
-    return { ...now, failedHash, failedRevision: revision, failedAttempt: attempt, failure };
-  });
 }
 
 /** The rejection as an event for everyone who follows the rollout. */

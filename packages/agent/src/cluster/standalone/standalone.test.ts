@@ -64,7 +64,7 @@ t.test('applies the local spec, and again after every change', async (t) => {
   await until('the first offer', () => converger.offers.length === 1);
   t.match(converger.offers[0], {
     manifest: { revision: 1, node: 'n1', services: [{ name: 'web', params: { port: 8080 } }] },
-    retryFailed: false,
+    attempt: 0,
   });
 
   await writeFile(file, spec('"high"', '    extra: 1\n'));
@@ -83,7 +83,7 @@ t.test('applies the local spec, and again after every change', async (t) => {
   t.equal(first.problem.text, '', 'it is fixed');
   t.match(converger.offers[1], {
     manifest: { revision: 2, services: [{ params: { port: 9090 } }] },
-    retryFailed: true,
+    attempt: 2,
   });
   await first.stop();
 
@@ -143,7 +143,7 @@ t.test(
     const [first] = converger.offers;
     const services = first?.manifest.services.map((service) => ({ ...service, blueprintVersion: '1.0.0' }));
     if (first === undefined || services === undefined) throw new Error('nothing was offered');
-    converger.offer({ ...first.manifest, services }, 'of a cluster', { retryFailed: false });
+    converger.offer({ ...first.manifest, services }, 'of a cluster', {});
     await writeFile(file, spec('8082').replace('echo', 'guard'));
     await until('what runs', () => converger.offers.length === 3);
     t.match(converger.offers[2]?.manifest.services, [{ blueprintVersion: '1.0.0', params: { port: 8082 } }]);

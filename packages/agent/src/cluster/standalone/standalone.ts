@@ -101,7 +101,7 @@ export class Standalone {
       logger.info({ file, revision: this.#revision }, 'applying the local spec');
       // Changing the file is also a request to retry what failed before.
       converger.offer(manifest, hash, {
-        retryFailed: changed,
+        attempt: changed ? this.#revision : 0,
         ...(secrets === undefined ? {} : { secrets: secrets.secrets.values }),
       });
     } catch (thrown) {

@@ -6,7 +6,6 @@ import { attemptSignals } from '../context/signals.js';
 import { RolledBackIntervals } from '../gate/rolled-back-intervals.js';
 import { failedAfter } from '../model/failures.js';
 import type { Outcome } from '../model/outcome.js';
-import { covers, union } from '../model/part.js';
 import { StepFailed } from '../model/step-failed.js';
 import type { Rendering } from '../render/host-rendering.js';
 import type { RenderingCache } from '../render/rendering-cache.js';
@@ -22,7 +21,7 @@ import { joinUpdate } from './join-update.js';
 import type { AttemptBegin } from './journal.js';
 import { confidentialServices, Journal, rulesOf } from './journal.js';
 import { limitRollback } from './kept-version.js';
-import { journalDirectory, markChanging } from './left-journals.js';
+import { journalDirectory } from './left-journals.js';
 import { Scope, type ScopeDeps } from './scope.js';
 import type { SettleDeps } from './settle.js';
 import { settle } from './settle.js';
@@ -75,7 +74,7 @@ export class Attempts {
     const limited = limitRollback(given, host.state.current);
     if (limited && host.state.current.manifest === null) {
       await host.state.remember((state) => ({
-        failed: failedAfter(state, (name) => covers(given, name), limited.failed),
+        failed: failedAfter(state, (name) => given.changes?.includes(name) === true, limited.failed),
       }));
       return { kind: 'failed', failure: limited.failed.failure };
     }
@@ -134,12 +133,9 @@ export class Attempts {
     }
     progress.begin(parts.progress, phase, begin.hash, scope.changes);
     const isTouched = (name: string): boolean => left?.hasTouched(name) === true;
-    const begun = [...this.#options.host.state.current.services, ...begin.manifest.services]
-      .map(({ name }) => name)
-      .filter((name) => isTouched(name) || left?.draining().includes(name));
-    const names = union(scope.changes, begun, Object.keys(begin.drifted ?? {}));
+    const names = scope.changes;
     const isFree = names.every((name) => !this.#options.workers.of(name).isReserved);
-    const supersede = (): void => this.#supersede(union(scope.changes, workers.names));
+    const supersede = (): void => this.#supersede(names);
     this.#revisions.add(parts);
     signals.superseded.addEventListener('abort', supersede);
     // A revision replaces the running changes of its services.
@@ -161,13 +157,12 @@ export class Attempts {
     parts: Parts,
     run: (parts: Parts) => Promise<Outcome>,
   ): Promise<Outcome> {
-    const { host, logger } = this.#options;
+    const { logger } = this.#options;
     // Even after an unexpected error, drained services must be released.
     const outcome = await run(parts).catch((thrown: unknown) => unexpectedFailure(thrown, logger));
-    await parts.workers.withFiles(parts.workers.names, 'change', async () => {
-      if (outcome.kind !== 'interrupted') await markChanging(begin, host.paths, false).catch(() => {});
-      await settle(begin, outcome, parts, this.#options);
-    });
+    await parts.workers.withFiles(parts.workers.names, 'change', () =>
+      settle(begin, outcome, parts, this.#options),
+    );
     return outcome;
   }
 
@@ -180,7 +175,6 @@ export class Attempts {
     // Resuming a revision also needs the values of its secrets.
     if (begin.service === undefined) await secrets.save();
     const services = confidentialServices(begin.manifest, host.state.current.services);
-    await markChanging(begin, host.paths, true);
     return Journal.create(journalDirectory(begin, host.paths), begin, { encryption: secrets, services });
   }
 
@@ -188,11 +182,9 @@ export class Attempts {
     const { host, offered, workers, progress, stop, supply, secrets } = this.#options;
     const rules = rulesOf(begin);
     const revisions = (): Parts[] => [...this.#revisions];
-    const isChanging = (name: string): boolean =>
-      revisions().some(({ scope }) => scope.changes.includes(name));
     return {
       ...this.#options,
-      scope: new Scope(begin, changes, { state: host.state, offered, isChanging }),
+      scope: new Scope(begin, changes, { state: host.state, offered }),
       rules,
       signals: attemptSignals(stop, superseded),
       progress: new AttemptProgress(progress, begin),

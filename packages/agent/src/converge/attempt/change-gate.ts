@@ -179,12 +179,12 @@ export class ChangeGate implements BetweenChecks {
     if (this.wasRefused) this.#attempt.drains.trust(this.#service.name);
   }
 
-  /** Throws StepError if the released service's traffic gets worse. `isCold`: it is slow at first even without a restart. */
-  async observe(isCold: boolean): Promise<void> {
+  /** Throws StepError if the released service's traffic gets worse. */
+  async observe(): Promise<void> {
     if (this.#healthy === undefined) return;
-    const { wasDrained, isRestarted, ...healthy } = this.#healthy;
+    const { wasDrained, ...healthy } = this.#healthy;
     if (wasDrained) await waitForReturn(this.#service, this.#attempt);
-    const change = { ...healthy, isRestarted: isRestarted || isCold, evidence: this.#evidence };
+    const change = { ...healthy, evidence: this.#evidence };
     this.#observed = await observe(this.#service, this.#attempt, change);
     if (this.#observed === undefined) await observeCommand(this.#service, this.#attempt);
   }

@@ -11,11 +11,9 @@ import {
 import { syncStartAtBoot } from '../context/start-at-boot.js';
 import { failedAfter, failedChange, keptOf } from '../model/failures.js';
 import type { Outcome } from '../model/outcome.js';
-import { isWhole } from '../model/part.js';
-import type { RenderedService } from '../model/rendered.js';
 import { mixManifests } from '../model/running.js';
 import { withSandboxAdvice } from '../model/sandbox-advice.js';
-import type { ConvergeState, Failure } from '../model/state.js';
+import type { Failure } from '../model/state.js';
 import { isInForce, setStopped } from '../model/state.js';
 import { StepFailed } from '../model/step-failed.js';
 import type { HostRendering, Rendering } from '../render/host-rendering.js';
@@ -115,32 +113,25 @@ async function commit(
   const { begin } = journal;
   if (workers.error !== undefined) throw workers.error;
   const { isRollback } = scope;
-  const appliedIn = (state: ConvergeState): RenderedService[] =>
-    all.services.filter((one) =>
-      workers.has(one.name)
-        ? !begin.later?.includes(one.name)
-        : scope.applies(one.name) && (begin.service || isInForce(one, state)),
-    );
-  const staysValid = ({ service }: { service: string }): boolean =>
-    !workers.has(service) && !(isWhole(begin) && scope.has(service));
+  const applied = all.services.filter(({ name }) => scope.applies(name));
   const released = rules.isRelease ? evidence.map(({ service }) => service) : [];
   await host.state.update((state) => {
     const limited = begin.later && limitRollback(begin, state);
     return {
-      ...newState(attempt, { ...all, pools: rendering.poolsIn(state) }, appliedIn(state), state),
-      written: withWritten(state.written ?? {}, appliedIn(state), redactor()),
+      ...newState(attempt, { ...all, pools: rendering.poolsIn(state) }, applied, state),
+      written: withWritten(state.written ?? {}, applied, redactor()),
       ...(limited && {
         kept: limited.kept,
         failed: failedAfter(state, (name) => scope.has(name), limited.failed),
       }),
       ...(rules.isRelease && {
-        evidence: [...(state.evidence ?? []).filter(staysValid), ...evidence],
+        evidence: [...(state.evidence ?? []).filter(({ service }) => !scope.has(service)), ...evidence],
       }),
       unstarted: unstartedAfter(attempt, released, state),
     };
   });
   tried.succeeded(workers.names, host.clock.now(), isRollback);
-  deps.inForce.set(appliedIn(host.state.current));
+  deps.inForce.set(applied);
   await cleanUpAfter(journal, deps.logger);
 }
 

@@ -257,7 +257,7 @@ for (const [how, refuse] of Object.entries(refusals))
       await host.runs(b2);
       await host.fails(plain('a', 'bad'));
       host.check('the other failure is undone', host.of('a').failure?.undone);
-      host.offer(manifestOf(host.manifests.length + 1, a2, b2, refused, lb('1')), [], { onlyChanged: true });
+      host.release(a2);
       await host.runs(a2);
       host.check(
         'nothing has changed',
@@ -293,7 +293,7 @@ t.test(
 );
 
 t.test(
-  'a second copy is stopped if version 0.3 has deleted its journal',
+  'a second copy is stopped if its journal is lost',
   scene(async (host) => {
     const isRunning = () => host.machine.units.get('app-copy')?.state === 'active';
     host.changePeers({ two: 'a:h,b:h' });
@@ -302,7 +302,7 @@ t.test(
     await host.expect('the copy', isRunning);
     host.kill();
     host.machine.disk.rm(convergePaths(dataDir).workers, { recursive: true, force: true });
-    // It has also applied the service's steps again.
+    // Its steps were applied again.
     host.machine.disk.writeFile('/srv/app.version', '1');
     host.release(app('1'));
     await host.expect('the end of the copy', () => !isRunning());
@@ -310,14 +310,14 @@ t.test(
 );
 
 t.test(
-  'with onlyChanged, the drift of another service is neither repaired nor forgotten',
+  'the drift of another service is neither repaired nor forgotten',
   scene(async (host) => {
     const hasDrift = () => host.converger.report().drifts?.found?.some(({ service }) => service === 'b');
     host.machine.disk.writeFile('/srv/b.conf', 'edited');
     await host.expect('the drift', hasDrift);
-    host.offer(manifestOf(2, ...base.with(0, a2)), [], { onlyChanged: true });
+    host.offer(manifestOf(2, ...base.with(0, a2)));
     await host.runs(a2);
     host.check('b is untouched', hasDrift() && host.machine.filesOf('b').conf === 'edited');
-    host.revise(...base);
+    await host.converger.repair('b');
   }),
 );

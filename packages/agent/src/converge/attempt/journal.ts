@@ -15,7 +15,7 @@ import { mirror, writeMirrored } from '../../host/mirrored-file.js';
 import type { ProcessIdentity } from '../../host/proc-stat.js';
 import { type Encryption, isConfidential, noEncryption } from '../model/encryption.js';
 import type { Purpose } from '../model/outcome.js';
-import type { Part } from '../model/part.js';
+import type { Request } from '../model/part.js';
 import type { RenderedDrain, RenderedStep } from '../model/rendered.js';
 import type { Failure, ServiceInForce } from '../model/state.js';
 import type { Backends } from '../rehearsal/backends.js';
@@ -25,7 +25,7 @@ import type { UndoRecord } from '../steps/index.js';
 import { type Trigger, type TriggerRules, triggers } from './triggers.js';
 
 /** Why and with what an attempt was started. */
-export interface AttemptBegin extends Part {
+export interface AttemptBegin extends Request {
   /** Random. */
   readonly id: string;
   /** In milliseconds since the epoch; absent in files of earlier versions. */
@@ -55,9 +55,9 @@ export interface AttemptBegin extends Part {
   readonly changes?: readonly string[];
 }
 
-/** The name of the journal among those of the workers. Undefined: it is the node's, which version 0.3 can finish. */
-export function journalName({ service, only, changes = [] }: AttemptBegin): string | undefined {
-  return only ? `${changes[0]}${partSuffix}` : service;
+/** The name of the journal among those of the workers. No two attempts have the same service at once. */
+export function journalName({ service, changes = [] }: AttemptBegin): string {
+  return service ?? `${changes[0] ?? ''}${partSuffix}`;
 }
 
 export const partSuffix = '.part';

@@ -70,9 +70,9 @@ t.test('a version that is refused after its task keeps running until it is accep
   t.ok(isDrainedBeside(other()));
 
   const notes = notesOf(s.directory);
-  host.converger.offer(manifest, hash, { retryFailed: true, attempt: 2, gate });
+  host.converger.offer(manifest, hash, { attempt: 2, gate });
   t.match(await settled(host), { failedAttempt: 2, failure, draining: ['toy'] }, 'a retry is refused again');
-  host.converger.offer(manifest, hash, { retryFailed: true, attempt: 3, gate: { observeMs: 0 } });
+  host.converger.offer(manifest, hash, { attempt: 3, gate: { observeMs: 0 } });
   t.has(await settled(host), { runningHash: hash, failure: null });
   t.strictSame([host.converger.draining(), notesOf(s.directory)], [[], notes]);
 });

@@ -49,7 +49,7 @@ async function putInForce(
   rendering: HostRendering,
 ): Promise<void> {
   const { journal, host, scope } = attempt;
-  const { id, manifest, only } = journal.begin;
+  const { id, manifest } = journal.begin;
   const all =
     attempt.rendering.current ??
     (await rendering.render(mixManifests(manifest, host.state.current.manifest, scope.changes)));
@@ -71,7 +71,7 @@ async function putInForce(
       migrated: union(before.kept?.migrated, migrated),
       refused: union(stillRefused, migrated.includes(last) ? [last] : []),
       answers: { ...before.kept?.answers, [last]: journal.oldAnswers(last) },
-      ...(only ? { byParts: [...(byOthers ?? []), by] } : { by }),
+      byParts: [...(byOthers ?? []), by],
     };
     const own = keptOf({ ...before, kept }, (name) => scope.has(name)) ?? kept;
     return {

@@ -1,4 +1,4 @@
-import { mkdir, rm } from 'node:fs/promises';
+import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Logger } from '@shoal/common';
 import { listIfExists } from '@shoal/common';
@@ -19,28 +19,10 @@ interface Deps {
 /** Where an attempt has its journal. An update in place runs beside a change of the same service. */
 export function journalDirectory(begin: AttemptBegin, paths: ConvergePaths): string {
   const name = journalName(begin);
-  if (name === undefined) return paths.attempt;
   return join(paths.workers, rulesOf(begin).isInPlace ? `${name}.in-place` : name);
 }
 
-/**
- * Version 0.3 deletes the journal of a part that names its services. An empty folder for each of them makes it apply all
- * their steps again. Call this while the part has their workers.
- */
-export async function markChanging(
-  { only, changes = [] }: AttemptBegin,
-  paths: ConvergePaths,
-  isChanging: boolean,
-): Promise<void> {
-  for (const name of only ? changes : []) {
-    const path = join(paths.workers, name);
-    await (isChanging
-      ? mkdir(path, { recursive: true, mode: 0o700 })
-      : rm(path, { recursive: true, force: true }));
-  }
-}
-
-/** The folders in which revisions may have a journal. */
+/** The folders in which revisions may have a journal. Before version 0.5, one that ran alone had `attempt`. */
 export async function revisionDirectories({ attempt, workers }: ConvergePaths): Promise<string[]> {
   const parts = (await listIfExists(workers)).filter((name) => name.endsWith(partSuffix));
   return [...parts.map((name) => join(workers, name)), attempt];
@@ -52,12 +34,9 @@ export async function openLeftJournals(deps: Deps): Promise<Journal[]> {
   const { state, paths } = host;
   const revisions: (Journal | undefined)[] = [];
   for (const directory of await revisionDirectories(paths)) revisions.push(await open(directory, deps));
-  const marked = revisions.flatMap((one) =>
-    one?.begin.only && !hasEnded(one.begin, state.current) ? (one.begin.changes ?? []) : [],
-  );
   const journals: (Journal | undefined)[] = [];
   for (const name of await listIfExists(paths.workers))
-    if (!name.endsWith(partSuffix) && !marked.includes(name)) journals.push(await openOfWorker(name, deps));
+    if (!name.endsWith(partSuffix)) journals.push(await openOfWorker(name, deps));
   const left: Journal[] = [];
   for (const journal of [...journals, ...revisions].filter((one) => one !== undefined)) {
     if (hasEnded(journal.begin, state.current)) await cleanUpAfter(journal, logger);

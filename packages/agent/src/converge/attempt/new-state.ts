@@ -107,7 +107,6 @@ export function unstartedAfter(
 /** Records that the attempt's outcome is in the state, so that the next agent doesn't resume it. */
 export function markEnded(begin: AttemptBegin, { endedChanges = {}, services }: ConvergeState): Fields {
   const journal = journalName(begin);
-  if (journal === undefined) return { endedAttempt: begin.id };
   const others = Object.entries(endedChanges).filter(
     ([name]) => name.endsWith(partSuffix) || services.some((one) => one.name === name),
   );

@@ -99,7 +99,7 @@ function judgeSince(
 
 /** A service's change, when it has passed its health check. */
 export interface HealthyChange {
-  /** The change restarted its process, or one that it may send requests to. */
+  /** The change restarted its process. */
   readonly isRestarted: boolean;
   /** Since when requests reach the healthy service, by `Clock.elapsed`; undefined: from now on. */
   readonly usedSince: number | undefined;

@@ -56,7 +56,7 @@ function blocking(directory: string, timeout = '60s'): Step {
 function blocks({ directory, dataDir }: Scene): () => boolean {
   return () => {
     if (!existsSync(join(directory, 'runs'))) return false;
-    const journal = readFileSync(join(dataDir, 'converge', 'attempt', 'journal'), 'utf8');
+    const journal = readFileSync(join(dataDir, 'converge', 'side-attempts', 'toy.part', 'journal'), 'utf8');
     return journal.lastIndexOf('"kind":"command"') > journal.lastIndexOf('"step":"block"');
   };
 }
@@ -108,7 +108,7 @@ t.test('killed in the middle, and failing after: all of both agents is undone', 
   await killAgentAt(blocks(s), s.dataDir, [manifestOf(1, s.service('one', [marker])), second]);
   writeFileSync(join(s.directory, 'fail'), '');
   // A power cut tears the line that is just written.
-  appendFileSync(join(s.dataDir, 'converge', 'attempt', 'journal'), '{"kind":"beg');
+  appendFileSync(join(s.dataDir, 'converge', 'side-attempts', 'toy.part', 'journal'), '{"kind":"beg');
 
   const host = await s.again();
   const report = await until('the end', () => {
@@ -234,12 +234,12 @@ t.test('what could not be undone is mended by converging to what runs, when that
   const good = manifestOf(1, s.service('one', [marker]));
   await host.converge(good);
   const bad = manifestOf(2, s.service('one', [marker, spoil]));
-  host.converger.offer(bad, manifestHash(bad), { retryFailed: false, attempt: 2 });
+  host.converger.offer(bad, manifestHash(bad), { attempt: 2 });
   await until('the failure', () => host.converger.report().state === 'FAILED');
   t.match(host.converger.report(), { runningRevision: 1, failure: { step: 'spoil', undone: false } });
   t.equal(readFileSync(path, 'utf8'), 'two\n');
 
-  host.converger.offer(good, manifestHash(good), { retryFailed: false, attempt: 3 });
+  host.converger.offer(good, manifestHash(good), { attempt: 3 });
   await until('it to be dealt with', () => host.converger.report().attempt === 3);
   await until('the end', () => host.converger.report().state === 'IDLE');
   t.match(host.converger.report(), { runningRevision: 1, failedHash: '', failure: null });
@@ -279,9 +279,9 @@ t.test('what goes wrong beside the steps leaves nobody waiting', async (t) => {
     reportRetry: () => assert.fail('nothing is retried'),
   });
   const manifest = manifestOf(1);
-  loop.offer({ manifest, hash: 'h', retryFailed: false, attempt: 1 });
+  loop.offer({ manifest, hash: 'h', attempt: 1 });
   loop.start();
-  loop.offer({ manifest, hash: 'i', retryFailed: false, attempt: 2 });
+  loop.offer({ manifest, hash: 'i', attempt: 2 });
   t.equal(loop.awaits, 'i', 'what comes next is known while something else is under way');
   go();
   await until('the end', () => loop.processedAttempt === 2 && !loop.isBusy);

@@ -1,6 +1,4 @@
-import type { OfferPart } from '@shoal/common';
-import { unsettledServices } from '../model/failures.js';
-import { covers, differsIn, type Part } from '../model/part.js';
+import type { Request } from '../model/part.js';
 import { revisionOf, runningWith } from '../model/running.js';
 import type { ConvergeState } from '../model/state.js';
 import type { StateFile } from '../model/state-file.js';
@@ -9,14 +7,10 @@ import type { AttemptBegin } from './journal.js';
 export interface ScopeDeps {
   readonly state: Pick<StateFile, 'current'>;
   /** The newest offer. */
-  readonly offered: () =>
-    | (Pick<Part, 'manifest' | 'hash'> & { readonly parts?: readonly OfferPart[] })
-    | undefined;
-  /** Whether any revision's attempt changes the service. */
-  readonly isChanging: (service: string) => boolean;
+  readonly offered: () => Pick<Request, 'manifest' | 'hash'> | undefined;
 }
 
-/** The services that an attempt is about. Later offers can take away those that it doesn't change. */
+/** The services that an attempt is about. It touches no others. */
 export class Scope {
   /** What a revision changes; nothing for other attempts. */
   readonly changes: readonly string[];
@@ -41,25 +35,12 @@ export class Scope {
 
   /** Whether the attempt's outcome replaces what is known of the service, such as an earlier failure. */
   has(name: string): boolean {
-    const begin = this.#begin;
-    const { state, offered, isChanging } = this.#deps;
-    if (begin.service !== undefined) return begin.service === name;
-    if (this.changes.includes(name)) return true;
-    return (
-      covers(begin, name) &&
-      !differsIn(name, begin.manifest, state.current.manifest) &&
-      !isChanging(name) &&
-      !offered()?.parts?.some(
-        ({ services, attempt }) => attempt !== begin.attempt && services?.includes(name),
-      ) &&
-      !unsettledServices(state.current).includes(name)
-    );
+    return this.#begin.service === name || this.changes.includes(name);
   }
 
   /** Whether the attempt checks the service's steps, and applies those that don't hold. */
   applies(name: string): boolean {
-    const { later, gate } = this.#begin;
-    return !later?.includes(name) && (gate?.onlyChanged ? this.changes.includes(name) : this.has(name));
+    return this.has(name) && !this.#begin.later?.includes(name);
   }
 
   /** What runs once these services are in force. */

@@ -3,21 +3,6 @@ import { isPreparation } from '../container/preparation.js';
 import type { RenderedService } from '../model/rendered.js';
 import { type ConvergeState, isInForce, type ServiceInForce } from '../model/state.js';
 import type { AttemptContext } from './attempt-context.js';
-import type { AttemptBegin } from './journal.js';
-
-/** The services that an attempt works on. Before version 0.4, an update or repair covered all that differed. */
-export function servicesToApply(
-  services: readonly RenderedService[],
-  begin: AttemptBegin,
-  state: ConvergeState,
-): readonly RenderedService[] {
-  const isMeant = (service: RenderedService): boolean =>
-    begin.service !== undefined ||
-    begin.purpose === 'manifest' ||
-    !isInForce(service, state) ||
-    Object.hasOwn(begin.drifted ?? {}, service.name);
-  return services.filter(isMeant);
-}
 
 /**
  * The service with the steps that this attempt may change. A repair changes only the drifted steps and

@@ -5,7 +5,6 @@ import { isPreparation } from '../container/preparation.js';
 import { Interrupted, Superseded, throwIfStopped } from '../context/signals.js';
 import type { StepContext } from '../context/step-handler.js';
 import { inPlace } from '../drain/guards.js';
-import { isWhole } from '../model/part.js';
 import type { NotifyingFiles, RenderedDrain, RenderedService, RenderedStep } from '../model/rendered.js';
 import { isInForce, isStopped } from '../model/state.js';
 import { StepFailed } from '../model/step-failed.js';
@@ -69,7 +68,6 @@ const nothingToDo: Findings = {
 export class ServiceChange {
   readonly #attempt: AttemptContext;
   readonly #validations: ValidationCache;
-  readonly #followsRestart: boolean;
   readonly #gate: ChangeGate;
   readonly #fetched = new Set<string>();
   #service: RenderedService;
@@ -82,20 +80,10 @@ export class ServiceChange {
   /** The service has been unlocked since it was last rendered. */
   #hasWaited = true;
 
-  /**
-   * `followsRestart`: the revision leaves it as it is, but has restarted another service on this node. As a load balancer,
-   * it is then as slow at first as that one.
-   */
-  constructor(
-    service: RenderedService,
-    attempt: AttemptContext,
-    validations: ValidationCache,
-    followsRestart = false,
-  ) {
+  constructor(service: RenderedService, attempt: AttemptContext, validations: ValidationCache) {
     this.#service = service;
     this.#attempt = attempt;
     this.#validations = validations;
-    this.#followsRestart = followsRestart;
     this.#gate = new ChangeGate(() => this.#service, attempt);
   }
 
@@ -192,7 +180,7 @@ export class ServiceChange {
         await undrainService(service.name, attempt);
         return endSurge(service.name, attempt);
       case 'observe':
-        await this.#gate.observe(this.#followsRestart);
+        await this.#gate.observe();
         return attempt.progress.enter('converging');
     }
   }
@@ -264,11 +252,7 @@ export class ServiceChange {
     this.#fetched.add(step.id);
     // What was fetched ahead belongs to the running revision.
     if (isFetched(step) && (rules.isRelease || revisions().length === 0))
-      await ahead.finish(
-        journal.begin.revision,
-        context,
-        step.type === 'download' && !isWhole(journal.begin),
-      );
+      await ahead.finish(journal.begin.revision, context, step.type === 'download' && rules.isRelease);
     const ready = (): Promise<void> => readyStep(step, context);
     await (step.type === 'image' ? locks.forStep('image', ready, { signals }) : ready());
   }

@@ -25,7 +25,7 @@ export async function settle(
   begin: AttemptBegin,
   outcome: Outcome,
   attempt: Omit<AttemptContext, 'journal'>,
-  { workers, watcher, observed, supply, drift, logger }: SettleDeps,
+  { watcher, observed, supply, drift, logger }: SettleDeps,
 ): Promise<void> {
   const { host, drains, tasks, rendering, scope } = attempt;
   const { service, purpose } = begin;
@@ -43,10 +43,6 @@ export async function settle(
   drains.stop(host.state.current.stopped ?? []);
   for (const name of names) drains.forget(name);
   tasks.watch();
-  const isRenewed = (name: string): boolean =>
-    service === undefined
-      ? names.includes(name) || (scope.applies(name) && !workers.of(name).isReserved)
-      : name === service;
-  await watcher.watch(host.state.current.services, isRenewed);
+  await watcher.watch(host.state.current.services, (name) => scope.has(name));
   observed.ended(names);
 }

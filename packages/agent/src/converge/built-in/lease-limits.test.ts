@@ -263,7 +263,7 @@ t.test(
     const manifest = manifestOf(1, { ...service, steps, secrets });
     const before = await startHost(t, { dataDir, lease: { tier: 'paid', limits: {} } });
     const value = { name: 'word', version: 'v1', value: 'a-long-password' };
-    before.converger.offer(manifest, manifestHash(manifest), { retryFailed: false, secrets: [value] });
+    before.converger.offer(manifest, manifestHash(manifest), { secrets: [value] });
     const url = `http://${address}:8085/`;
     await until('the service', async () => (await fetchText(url)) === 'paid a-long-password');
     await before.settled();

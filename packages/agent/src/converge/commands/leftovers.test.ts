@@ -39,7 +39,7 @@ async function scene(t: Test) {
       revision += 1;
       const manifest = manifestOf(revision, ...all);
       const hash = manifestHash(manifest);
-      host.converger.offer(manifest, hash, { retryFailed: false });
+      host.converger.offer(manifest, hash, {});
       await until('the attempt to end', () => {
         const { state, runningHash, failedHash } = host.converger.report();
         return ['IDLE', 'FAILED'].includes(String(state)) && [runningHash, failedHash].includes(hash);

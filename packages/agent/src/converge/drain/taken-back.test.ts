@@ -148,7 +148,10 @@ t.test(
     t.strictSame(host.converger.draining(), ['toy'], 'from its start');
     await until('it to drain again', () => host.kinds().includes('drain:started'));
     await host.converger.stop();
-    t.ok(existsSync(`${dataDir}/converge/attempt/journal`), 'stopped while it drains: the next one goes on');
+    t.ok(
+      existsSync(`${dataDir}/converge/side-attempts/toy.part/journal`),
+      'stopped while it drains: the next one goes on',
+    );
 
     const last = await startHost(t, { dataDir, address: '127.41.0.1' });
     await until('the end', () => last.converger.report().runningRevision === 2);

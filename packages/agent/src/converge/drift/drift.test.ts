@@ -130,7 +130,7 @@ t.test('no part of a secret is told, also where a difference is cut', async (t) 
     steps: [{ type: 'file', id: 'open', path, content }, ...toy.steps],
   });
   const secrets = [{ name: 'key', version: 'v1', value }];
-  host.converger.offer(manifest, manifestHash(manifest), { retryFailed: false, secrets });
+  host.converger.offer(manifest, manifestHash(manifest), { secrets });
   await until('the manifest', () => host.converger.report().runningRevision === 1);
   t.ok(readFileSync(path, 'utf8').length > 4000);
   rmSync(path);

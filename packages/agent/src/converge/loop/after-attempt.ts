@@ -5,7 +5,7 @@ import type { AgentStop } from '../context/agent-stop.js';
 import type { HostAccess } from '../context/host-access.js';
 import type { Progress } from '../context/progress.js';
 import type { ImageCleanup } from '../images/image-cleanup.js';
-import type { Part } from '../model/part.js';
+import type { Request } from '../model/part.js';
 import type { RenderingCache } from '../render/rendering-cache.js';
 import type { Workers } from '../workers/workers.js';
 import { forgetMissingClaims } from '../written/claims.js';
@@ -42,7 +42,7 @@ export async function cleanUp(deps: Deps, hasApplied: boolean): Promise<void> {
 /** Reports the reason for a retry and its time to everyone who follows the rollout. */
 export function reportRetry(
   { host, secrets, progress, logger }: Deps,
-  { revision, hash }: Part,
+  { revision, hash }: Request,
   { failure, attempt, nextAt }: ScheduledRetry,
 ): void {
   const { service, step, message } = redactTexts(failure, secrets.redactor);

@@ -10,16 +10,10 @@ import type { Progress } from '../context/progress.js';
 import { returnsToRunning } from '../context/signals.js';
 import type { Encryption } from '../model/encryption.js';
 import type { Outcome } from '../model/outcome.js';
-import { covers, differences, isWhole, type Part, union } from '../model/part.js';
+import { differences, namesIn, type Part, type Request, union } from '../model/part.js';
+import type { ConvergeState } from '../model/state.js';
 import type { Workers } from '../workers/workers.js';
-import {
-  changesOf,
-  effectOf,
-  type PendingOffer,
-  type PendingPart,
-  partsOf,
-  replaces,
-} from './pending-offer.js';
+import { changesOf, effectOf, type PendingOffer, partsOf, replaces } from './pending-offer.js';
 import { RetrySchedule, type ScheduledRetry } from './retry-schedule.js';
 import type { ServiceUpdates } from './service-updates.js';
 
@@ -37,18 +31,16 @@ export interface LoopOptions {
   readonly supply: Pick<ServiceSupply, 'withExpired'>;
   /** Called while no part is applied. `hasApplied`: one has succeeded since the last call. */
   readonly cleanUp: (hasApplied: boolean) => Promise<void>;
-  readonly reportRetry: (part: Part, retry: ScheduledRetry) => void;
+  readonly reportRetry: (part: Request, retry: ScheduledRetry) => void;
 }
 
 /** A part from its first attempt to its outcome. */
 interface Lane {
-  readonly part: Part;
+  readonly part: Request;
   /** No other lane has these services. */
   readonly changes: readonly string[];
   readonly retries: RetrySchedule;
   readonly superseded: AbortController;
-  /** Version 0.3 began it. Its journal doesn't list its services, so no other may change meanwhile. */
-  readonly isExclusive: boolean;
   /** False: it waits for a retry. */
   isRunning: boolean;
 }
@@ -62,7 +54,9 @@ export class ConvergeLoop {
   /** The attempts of an earlier agent. */
   #left: Journal[] = [];
   #lastOffer: PendingOffer | undefined;
-  #pending = new Set<PendingPart>();
+  /** Those of the last offer. */
+  #parts: readonly Part[] = [];
+  #pending = new Set<Part>();
   readonly #lanes = new Set<Lane>();
   /** They have succeeded, but members may have changed meanwhile, so the services are rendered once more. */
   readonly #completing = new Set<Lane>();
@@ -71,7 +65,6 @@ export class ConvergeLoop {
   #job: Promise<void> | undefined;
   readonly #tasks = new Set<Promise<void>>();
   #hasApplied = false;
-  #processedAttempt = 0;
   #isStarted = false;
   #stopped = false;
 
@@ -82,8 +75,9 @@ export class ConvergeLoop {
   /** Reads the unfinished attempts of an earlier agent. */
   async open(): Promise<readonly Journal[]> {
     this.#left = await openLeftJournals(this.#options);
-    for (const { begin } of this.#left)
-      if (begin.service === undefined) this.#addLane(begin, begin.changes, begin.changes === undefined);
+    for (const journal of this.#left)
+      if (journal.begin.service === undefined)
+        this.#addLane(journal.begin, changesIn(journal, this.#options.host.state.current));
     return this.#left;
   }
 
@@ -108,11 +102,14 @@ export class ConvergeLoop {
   offer(offer: PendingOffer): void {
     const { host, listener } = this.#options;
     this.#lastOffer = offer;
-    this.#pending = new Set(partsOf(offer, host.state.current));
+    this.#parts = partsOf(
+      offer,
+      host.state.current,
+      [...this.#lanes].flatMap(({ changes }) => changes),
+    );
+    this.#pending = new Set(this.#parts);
     this.#supersede();
     this.tidy();
-    if (!offer.parts?.length) return;
-    this.#processedAttempt = offer.attempt;
     listener.reportChanged();
   }
 
@@ -138,9 +135,9 @@ export class ConvergeLoop {
     return new Promise((resolve, reject) => this.enqueue(() => job().then(resolve, reject)));
   }
 
-  /** Number of the last processed offer; 0: none. One with parts counts at once, because `changing` shows them. */
+  /** Number of the last offer; 0: none. It counts as processed at once, because `changing` shows what is left to do. */
   get processedAttempt(): number {
-    return this.#processedAttempt;
+    return this.#lastOffer?.attempt ?? 0;
   }
 
   get isBusy(): boolean {
@@ -185,11 +182,12 @@ export class ConvergeLoop {
   /** Ends the attempts that the last offer replaces. */
   #supersede(): void {
     const state = this.#options.host.state.current;
-    const busy = [...this.#lanes].flatMap(({ changes }) => changes);
     for (const lane of this.#lanes) {
-      const part = [...this.#pending].find((one) => replaces(one, lane, busy, state));
+      const part = [...this.#pending].find((one) => replaces(one, lane, state));
       if (part === undefined) continue;
-      const isReturn = !differences(part.manifest, state.manifest).some((name) => covers(part, name));
+      const isReturn = !differences(part.manifest, state.manifest).some((name) =>
+        part.services.includes(name),
+      );
       if (lane.isRunning) lane.superseded.abort(isReturn ? returnsToRunning : undefined);
       else this.#remove(lane);
     }
@@ -211,36 +209,32 @@ export class ConvergeLoop {
   }
 
   /** Deals with a part, unless it has to wait for an attempt. */
-  #take(pending: PendingPart): void {
+  #take(part: Part): void {
     const state = this.#options.host.state.current;
-    const { retryFailed: _, ...part } = pending;
-    const effect = effectOf(pending, state);
     const changes = changesOf(part, state);
-    // Parts that name no services share a journal.
-    const needsJournal = !part.only && (isWhole(part) || effect === 'apply');
-    const rivals = [...this.#lanes].filter(
-      (lane) => lane.isExclusive || (needsJournal && !lane.part.only) || overlaps(part, lane),
+    const rivals = [...this.#lanes].filter((lane) =>
+      lane.changes.some((name) => part.services.includes(name)),
     );
     if (rivals.some((lane) => repeats(part, changes, lane))) {
-      this.#pending.delete(pending);
+      this.#pending.delete(part);
       return;
     }
-    if (rivals.some((lane) => lane.isRunning || !overlaps(part, lane))) return;
+    if (rivals.some(({ isRunning }) => isRunning)) return;
     for (const lane of rivals) this.#remove(lane);
+    const effect = effectOf(part, state);
     if (typeof effect === 'object') {
-      this.#runJob(() => this.#note(pending));
+      this.#runJob(() => this.#note(part));
       return;
     }
-    this.#pending.delete(pending);
-    if (effect === 'ignore') this.#processed(part);
-    else {
-      const lane = this.#addLane(part, changes);
-      this.#runLane(lane, () => this.#attempt(lane).finally(() => this.#processed(part)));
-    }
+    this.#pending.delete(part);
+    if (effect === 'ignore') return;
+    const { services: _, ...request } = part;
+    const lane = this.#addLane(request, changes);
+    this.#runLane(lane, () => this.#attempt(lane));
   }
 
   /** Records a part that already runs. */
-  async #note(part: PendingPart): Promise<void> {
+  async #note(part: Part): Promise<void> {
     const { host, logger } = this.#options;
     const err = await host.state.remember((state) => {
       const effect = effectOf(part, state);
@@ -248,18 +242,12 @@ export class ConvergeLoop {
     });
     if (err !== undefined) logger.warn({ err }, 'the revision could not be saved');
     this.#pending.delete(part);
-    this.#processed(part);
   }
 
-  #processed(part: Part): void {
-    if (isWhole(part) && !this.#lastOffer?.parts?.length) this.#processedAttempt = part.attempt ?? 0;
-  }
-
-  #addLane(part: Part, given: readonly string[] | undefined, isExclusive = false): Lane {
+  #addLane(part: Request, changes: readonly string[]): Lane {
     const { host, retry } = this.#options;
-    const changes = given ?? changesOf(part, host.state.current);
     const retries = new RetrySchedule(host.clock, () => this.#run(), retry);
-    const lane = { part, changes, retries, superseded: new AbortController(), isExclusive, isRunning: true };
+    const lane = { part, changes, retries, superseded: new AbortController(), isRunning: true };
     this.#lanes.add(lane);
     return lane;
   }
@@ -293,6 +281,9 @@ export class ConvergeLoop {
       reportRetry(lane.part, lane.retries.failed(outcome.failure));
     else this.#remove(lane);
     if (outcome.kind === 'done') this.#completing.add(lane);
+    // The part may also resolve earlier failures of services that it didn't have to change.
+    const own = this.#parts.filter(({ services }) => lane.changes.some((name) => services.includes(name)));
+    if (outcome.kind === 'done') for (const part of own) this.#pending.add(part);
     this.#hasApplied ||= outcome.kind === 'done';
     this.tidy();
     await this.#job;
@@ -329,14 +320,25 @@ export class ConvergeLoop {
   }
 }
 
-function overlaps(part: Part, { changes }: Lane): boolean {
-  return changes.length === 0 ? !part.only : changes.some((name) => covers(part, name));
+/**
+ * The services of an attempt that an earlier agent began. Before version 0.5, it could also touch services that it didn't
+ * change, and before 0.4 its journal listed none.
+ */
+function changesIn(journal: Journal, { manifest }: ConvergeState): string[] {
+  const { begin } = journal;
+  const touched = union(namesIn(manifest), namesIn(begin.manifest)).filter(
+    (name) => journal.hasTouched(name) || journal.draining().includes(name),
+  );
+  return union(
+    begin.changes ?? differences(manifest, begin.manifest),
+    touched,
+    Object.keys(begin.drifted ?? {}),
+  );
 }
 
 /** The controller lists all parts in each offer. That neither restarts an attempt nor shortens its wait for a retry. */
 function repeats(part: Part, changes: readonly string[], lane: Lane): boolean {
   return (
-    !isWhole(part) &&
     !lane.superseded.signal.aborted &&
     (part.attempt ?? 0) <= (lane.part.attempt ?? 0) &&
     changes.every((name) => lane.changes.includes(name))

@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { GatePolicy, Manifest, OfferPart } from '@shoal/common';
 import { failedAfter, failureOf, failuresOf, unknownHash, unsettledServices } from '../model/failures.js';
-import { covers, differences, differsIn, hashIn, isWhole, namesIn, type Part, union } from '../model/part.js';
+import { differences, hashIn, namesIn, type Part, union } from '../model/part.js';
 import { runningWith } from '../model/running.js';
 import type { ConvergeState } from '../model/state.js';
 
@@ -9,124 +9,104 @@ import type { ConvergeState } from '../model/state.js';
 export interface PendingOffer {
   readonly manifest: Manifest;
   readonly hash: string;
-  readonly retryFailed: boolean;
+  /** That of the last request. */
   readonly attempt: number;
+  /** For an offer that lists no parts, as a standalone host makes it. */
   readonly gate?: GatePolicy;
   readonly parts?: readonly OfferPart[];
 }
 
-/** A part that wasn't started yet. */
-export interface PendingPart extends Part {
-  readonly retryFailed?: boolean;
-}
-
+/**
+ * Gives each service of the offer and of this host to one part. Those that no part names belong to the part without names,
+ * or else to the last one: the controller may not know all that this host has. `busy`: the services of running attempts.
+ */
 export function partsOf(
   { parts = [], ...offer }: PendingOffer,
-  { isLost }: Pick<ConvergeState, 'isLost'>,
-): PendingPart[] {
+  state: ConvergeState,
+  busy: readonly string[],
+): Part[] {
   const { manifest, hash } = offer;
-  const whole = { ...offer, revision: manifest.revision };
+  const failed = failuresOf(state).flatMap(({ services }) => Object.keys(services));
+  const all = union(namesIn(manifest), presentServices(state), failed, busy);
+  const whole = { ...offer, revision: manifest.revision, services: all };
   if (parts.length === 0) return [whole];
   // After a loss, one attempt must find all services on the host again.
-  const keepOut = union(...parts.map(({ gate }) => gate?.keepOut));
-  if (isLost) return [{ ...whole, gate: { ...offer.gate, keepOut }, except: [] }];
-  const except = union(...parts.map(({ services }) => services));
-  return parts.map(({ services = [], revision = 0, attempt = 0, gate }) => ({
-    ...{ manifest, hash, revision: Number(revision), attempt },
-    ...(gate && { gate }),
-    ...(services.length > 0 ? { only: services } : { except }),
+  if (state.isLost)
+    return [{ ...whole, gate: { keepOut: union(...parts.map(({ gate }) => gate?.keepOut)) } }];
+  const named = union(...parts.map(({ services }) => services));
+  const unnamed = all.filter((name) => !named.includes(name));
+  const taker = parts.find(({ services = [] }) => services.length === 0) ?? parts.at(-1);
+  return parts.map((part) => ({
+    ...{ manifest, hash, revision: Number(part.revision ?? 0), attempt: part.attempt ?? 0 },
+    ...(part.gate && { gate: part.gate }),
+    services: union(part.services, part === taker ? unnamed : []),
   }));
 }
 
-/** The part's services that aren't in force as it has them. */
-function differing(part: Part, { manifest, services }: ConvergeState): string[] {
-  const names = manifest
-    ? differences(manifest, part.manifest)
-    : union(
-        services.map(({ name }) => name),
-        namesIn(part.manifest),
-      );
-  return names.filter((name) => covers(part, name));
+/** After a loss there is no manifest, but the services may still be known. */
+function presentServices({ manifest, services }: ConvergeState): string[] {
+  return manifest ? namesIn(manifest) : services.map(({ name }) => name);
 }
 
-/** The services that the part's attempt must have: those that differ, and unsettled ones that it tries again. */
-export function changesOf(part: Part, state: ConvergeState): string[] {
-  const { attempt = 0, revision, gate, only } = part;
-  const changed = differing(part, state);
-  const isRepetition = changed.length === 0 && revision > (state.running?.revision ?? 0);
-  const isTriedAgain = (name: string): boolean => {
-    const failed = failureOf(name, state);
-    if (!isWhole(part) && failed && attempt <= (failed.attempt ?? 0)) return false;
-    return !gate?.onlyChanged || only !== undefined || isRepetition || revision <= (failed?.revision ?? 0);
-  };
-  return union(
-    changed,
-    unsettledServices(state).filter((name) => covers(part, name) && isTriedAgain(name)),
+/**
+ * The services that the part's attempt changes: those that aren't in force as it has them, and those that an earlier request
+ * has left unsettled. It doesn't touch the others, even if they have drifted.
+ */
+export function changesOf({ manifest, services, attempt = 0 }: Part, state: ConvergeState): string[] {
+  const differing = state.manifest
+    ? differences(state.manifest, manifest)
+    : union(presentServices(state), namesIn(manifest));
+  const unsettled = unsettledServices(state).filter(
+    (name) => attempt > (failureOf(name, state)?.attempt ?? -1),
   );
+  return union(differing, unsettled).filter((name) => services.includes(name));
 }
 
-/** Content that failed here is only applied again on request. */
-export function isRefused(part: PendingPart, state: ConvergeState): boolean {
-  if (isWhole(part)) return state.failed?.hash === part.hash && !part.retryFailed;
-  const failures = failuresOf(state).filter(({ attempt = 0 }) => attempt >= (part.attempt ?? 0));
+/** Whether the part has failed here already. It is only tried again by a request with a higher number. */
+export function isRefused(part: Part, state: ConvergeState): boolean {
+  const changes = changesOf(part, state);
+  const failures = failuresOf(state).filter(({ attempt = 0, failure, services }) => {
+    // The others were only rolled back along with the service that failed. Without it, they may well succeed.
+    const hasCulprit = part.services.includes(failure.service) || !Object.hasOwn(services, failure.service);
+    return attempt >= (part.attempt ?? 0) && hasCulprit;
+  });
   const hasFailed = (name: string): boolean =>
     failures.some(
       ({ services }) =>
         services[name] === hashIn(part.manifest, name) ||
         Object.values(services).every((hash) => hash === unknownHash),
     );
-  const changes = changesOf(part, state);
   return changes.length > 0 && changes.every(hasFailed);
 }
 
 /** Decides whether to `apply` or `ignore` a part, or only to change the state because it already runs. */
 export function effectOf(
-  part: PendingPart,
+  part: Part,
   state: ConvergeState,
-): 'apply' | 'ignore' | Partial<Pick<ConvergeState, 'manifest' | 'running' | 'failed'>> {
-  if (needsAttempt(part, state)) return isRefused(part, state) ? 'ignore' : 'apply';
-  const unsettled = isWhole(part) && !part.gate?.onlyChanged ? [] : unsettledServices(state);
-  // Returning to what runs resolves an earlier failure.
-  const failed = failedAfter(
-    state,
-    (name, { revision }) => revision < part.revision && covers(part, name) && !unsettled.includes(name),
-  );
+): 'apply' | 'ignore' | Partial<Pick<ConvergeState, 'manifest' | 'running' | 'failed' | 'isLost'>> {
+  if (changesOf(part, state).length > 0) return isRefused(part, state) ? 'ignore' : 'apply';
+  // A later revision that asks for what runs resolves an earlier failure.
+  const unsettled = unsettledServices(state);
+  const isResolved = (name: string): boolean =>
+    name === '' || (part.services.includes(name) && !unsettled.includes(name));
+  const failed = failedAfter(state, (name, { revision }) => revision < part.revision && isResolved(name));
   const runsAll = differences(state.manifest, part.manifest).length === 0;
   const { manifest, running } = runsAll ? runningWith(part, [], state) : state;
   const fields = {
     ...(running?.hash !== state.running?.hash && { manifest }),
     ...(!isDeepStrictEqual(running, state.running) && { running }),
     ...(!isDeepStrictEqual(failuresOf({ failed }), failuresOf(state)) && { failed }),
+    ...(runsAll && state.isLost && { isLost: false }),
   };
   return Object.keys(fields).length === 0 ? 'ignore' : fields;
 }
 
-function needsAttempt(part: Part, state: ConvergeState): boolean {
-  if (!isWhole(part)) return changesOf(part, state).length > 0;
-  if (state.running?.hash !== part.hash) return true;
-  if (part.gate?.onlyChanged && changesOf(part, state).length === 0) return false;
-  // An explicit retry of the running manifest also repairs what a failed rollback left behind.
-  return failuresOf(state).some(
-    ({ failure, attempt = 0 }) => !failure.undone && (part.attempt ?? 0) > attempt,
-  );
-}
-
-/**
- * Whether a part replaces an attempt, because it changes one of its services again. If both are whole offers, any new
- * change does, so that it is undone together with the attempt's. `busy`: the services of all attempts.
- */
+/** Whether a part replaces an attempt, because it has another version of a service that the attempt changes. */
 export function replaces(
-  part: PendingPart,
-  attempt: { readonly part: Part; readonly changes: readonly string[] },
-  busy: readonly string[],
+  part: Part,
+  attempt: { readonly part: Pick<Part, 'manifest'>; readonly changes: readonly string[] },
   state: ConvergeState,
 ): boolean {
-  const isMeant = (name: string): boolean =>
-    attempt.changes.includes(name)
-      ? covers(part, name)
-      : isWhole(part) &&
-        isWhole(attempt.part) &&
-        !busy.includes(name) &&
-        differsIn(name, part.manifest, state.manifest);
+  const isMeant = (name: string): boolean => attempt.changes.includes(name) && part.services.includes(name);
   return differences(part.manifest, attempt.part.manifest).some(isMeant) && !isRefused(part, state);
 }

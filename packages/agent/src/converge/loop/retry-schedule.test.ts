@@ -77,7 +77,7 @@ t.test('what fails for a reason that lasts is not', async (t) => {
   t.match(await scene.host.converge(scene.manifest(1)), { state: 'FAILED', retry: null });
 });
 
-t.test('an offer ends the wait: the same one tries now, another one takes its place', async (t) => {
+t.test('an offer ends the wait: a later request for the same tries now, another one takes its place', async (t) => {
   const scene = await sceneOf(t, 18264, patient);
   const { host } = scene;
   const waits = () => until('the node to wait', () => host.converger.report().retry);
@@ -87,7 +87,7 @@ t.test('an offer ends the wait: the same one tries now, another one takes its pl
   host.offer(scene.manifest(3));
   await waits();
   scene.status = 200;
-  host.offer(scene.manifest(3));
+  host.offer(scene.manifest(3), true);
   await until('it to run', () => host.converger.report().state === 'IDLE');
   t.match(host.converger.report(), { runningRevision: 3, retry: null });
 });
@@ -108,7 +108,7 @@ t.test('a part keeps waiting while another is applied, until it has a higher att
       { revision: 1, attempt },
       { services: ['other'], revision: 2, attempt: 2 },
     ];
-    converger.offer(both, manifestHash(both), { retryFailed: false, attempt: Math.max(2, attempt), parts });
+    converger.offer(both, manifestHash(both), { attempt: Math.max(2, attempt), parts });
   };
   offer(0);
   await until('the other part', () => changeOf('other')?.state === 'IDLE');

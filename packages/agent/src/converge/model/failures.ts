@@ -1,4 +1,4 @@
-import { hashIn, type Part, union } from './part.js';
+import { hashIn, type Request, union } from './part.js';
 import type { ConvergeState, FailedChange, Failure, KeptVersions } from './state.js';
 
 type State = Pick<ConvergeState, 'failed' | 'kept' | 'keptOut'>;
@@ -29,7 +29,7 @@ export function unsettledServices(state: State): string[] {
 }
 
 /** The failure of a part that would have changed these services. Without any, it belongs to the one that failed. */
-export function failedChange(part: Part, changes: readonly string[], failure: Failure): FailedChange {
+export function failedChange(part: Request, changes: readonly string[], failure: Failure): FailedChange {
   const { manifest, hash, revision, attempt = 0 } = part;
   const names = changes.length > 0 ? changes : [failure.service].filter(Boolean);
   const services = Object.fromEntries(names.map((name) => [name, hashIn(manifest, name)]));

@@ -1,7 +1,12 @@
 import { type GatePolicy, type Manifest, type ManifestService, serviceHash } from '@shoal/common';
 
-/** The services of an offer that are changed, judged and undone together. An offer without parts is one. */
-export interface Part {
+/** The services of an offer that are changed, judged and undone together. */
+export interface Part extends Request {
+  readonly services: readonly string[];
+}
+
+/** What an offer asks for, apart from the services that it is about. */
+export interface Request {
   /** The whole offered manifest, and its hash. */
   readonly manifest: Manifest;
   readonly hash: string;
@@ -10,17 +15,7 @@ export interface Part {
   readonly attempt?: number;
   /** How to compare traffic after the change; absent: with the defaults. */
   readonly gate?: GatePolicy;
-  /** The services that it names. */
-  readonly only?: readonly string[];
-  /** If it names none: those that the other parts name. */
-  readonly except?: readonly string[];
 }
-
-/** Whether its offer had no parts. */
-export const isWhole = ({ only, except }: Part): boolean => only === undefined && except === undefined;
-
-export const covers = ({ only, except }: Part, service: string): boolean =>
-  only?.includes(service) ?? !except?.includes(service);
 
 export const union = (...lists: readonly (readonly string[] | undefined)[]): string[] => [
   ...new Set(lists.flatMap((list) => list ?? [])),

@@ -1,5 +1,5 @@
 import { type Manifest, manifestHash } from '@shoal/common';
-import { differences, differsIn, entryIn, namesIn, type Part, union } from './part.js';
+import { differences, differsIn, entryIn, namesIn, type Request, union } from './part.js';
 import type { ConvergeState } from './state.js';
 
 type Running = Pick<ConvergeState, 'manifest' | 'running'>;
@@ -28,10 +28,10 @@ export function mixManifests(
  * that offer's hash and revision. Otherwise its hash may be that of no revision.
  */
 export function runningWith(
-  part: Part,
+  part: Request,
   taken: readonly string[],
   state: Running,
-  newest: Pick<Part, 'manifest' | 'hash'> = part,
+  newest: Pick<Request, 'manifest' | 'hash'> = part,
 ): Running {
   const mix = mixManifests(part.manifest, state.manifest, taken, newest.manifest);
   const { manifest, hash } = [newest, part].find((one) => differences(one.manifest, mix).length === 0) ?? {

@@ -149,10 +149,10 @@ export interface KeptVersions {
   readonly refused: readonly string[];
   /** `OldAnswers` by service, to judge a retry. */
   readonly answers?: Readonly<Record<string, unknown>>;
-  /** The id of the last attempt whose own rollback left services out, and their names. */
-  readonly by?: KeptBy | undefined;
-  /** The same for the parts of an offer that name their services. */
+  /** The ids of the attempts whose own rollback left services out, with their names. */
   readonly byParts?: readonly KeptBy[];
+  /** Before version 0.5, the same for a revision that ran alone. */
+  readonly by?: KeptBy | undefined;
 }
 
 interface KeptBy {
@@ -217,9 +217,9 @@ export interface ConvergeState {
   readonly isLost?: boolean;
   /** Reported instead of `services` after those were lost, until they are found on the host again. */
   readonly recalled?: readonly ServiceStatus[] | undefined;
-  /** Id of the last finished attempt. If its files still exist, they only have to be deleted. */
+  /** Before version 0.5, the id of the last revision that ran alone. */
   readonly endedAttempt: string;
-  /** The same for the attempts of workers and parts, by the name of their journal. Absent: none. */
+  /** The ids of finished attempts, by the name of their journal. If its files still exist, they only have to be deleted. */
   readonly endedChanges?: Readonly<Record<string, string>>;
 }
 

@@ -49,9 +49,9 @@ export function buildReport(deps: ReportDeps): NodeReport {
     const warning = deps.calls.problemOf(status.service ?? '');
     return { ...status, ...(warning && { warning }), ...deps.primaries.statusOf(status.service ?? '') };
   };
-  const lastFailed = lastOffer?.parts?.length
+  const lastFailed = lastOffer
     ? changes.some(({ service = '', failedHash }) => failedHash === hashIn(lastOffer.manifest, service))
-    : failed !== null && (!lastOffer?.hash || lastOffer.hash === failed.hash);
+    : failed !== null;
   const certificates = follow.certificates.map(({ service, path, expiresAt }) => ({
     service,
     path,

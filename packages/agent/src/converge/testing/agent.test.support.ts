@@ -19,7 +19,9 @@ const { dataDir, manifests, members, freeze } = JSON.parse(process.argv[2] ?? ''
 function freezing({ step, point }: Freeze): typeof runCommand {
   const begun = () => {
     try {
-      return readFileSync(join(dataDir, 'converge/attempt/journal'), 'utf8').includes(`"step":"${step}"`);
+      return readFileSync(join(dataDir, 'converge/side-attempts/toy.part/journal'), 'utf8').includes(
+        `"step":"${step}"`,
+      );
     } catch {
       return false;
     }

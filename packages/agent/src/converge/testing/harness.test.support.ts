@@ -95,6 +95,7 @@ export async function startHost(t: TestCase, options: TestHostOptions): Promise<
     probe: probeAfterReload,
     ...given,
   });
+  let attempt = 0;
   const host: TestHost = {
     dataDir,
     converger,
@@ -115,7 +116,8 @@ export async function startHost(t: TestCase, options: TestHostOptions): Promise<
     kinds: () => events.map(({ step, kind }) => `${step}:${kind}`),
     offer: (manifest, retryFailed = false, gate = undefined) => {
       const hash = manifestHash(manifest);
-      converger.offer(manifest, hash, { retryFailed, ...(gate === undefined ? {} : { gate }) });
+      if (retryFailed) attempt = 1 + Math.max(attempt, converger.report().failedAttempt ?? 0);
+      converger.offer(manifest, hash, { attempt, ...(gate === undefined ? {} : { gate }) });
       return hash;
     },
     converge: async (manifest, retryFailed = false, gate) => {

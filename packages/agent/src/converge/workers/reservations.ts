@@ -1,4 +1,3 @@
-import { type AttemptSignals, throwIfStopped } from '../context/signals.js';
 import { isProxyMembersStep } from '../proxy/proxy-steps.js';
 import type { UpdateMode } from './service-worker.js';
 import type { Workers } from './workers.js';
@@ -22,8 +21,8 @@ const modes: Readonly<Record<FileUse, { readonly during: UpdateMode; readonly af
 };
 
 /**
- * The workers that one attempt has. It gets them only for a scope, so none can be forgotten: a revision with `hold` and
- * `borrow`, any other attempt from the `ServiceWorker.run` around it.
+ * The workers that one attempt has. It gets them only for a scope, so none can be forgotten: a revision with `hold`,
+ * any other attempt from the `ServiceWorker.run` around it.
  */
 export class Reservations {
   /** The failure of an update that has joined the attempt. */
@@ -65,7 +64,8 @@ export class Reservations {
     try {
       await Promise.all(
         services.map(async (name) => {
-          await this.#reserve(name);
+          await this.#workers.of(name).reserve();
+          this.#names.add(name);
           if (isHalfChanged(name)) await this.#workers.of(name).enter('locked');
         }),
       );
@@ -73,21 +73,6 @@ export class Reservations {
     } finally {
       for (const name of this.names) this.#release(name);
     }
-  }
-
-  /**
-   * Within `hold`: runs `work` with one more worker, unless that stays busy for `waitMs`. `work` resolves with whether it
-   * has changed the service. If so, or if it fails, the worker stays for the commit or the rollback.
-   */
-  async borrow(
-    service: string,
-    { waitMs, signals }: { readonly waitMs: number; readonly signals: AttemptSignals },
-    work: () => Promise<boolean>,
-  ): Promise<void> {
-    if (!(await this.#reserve(service, waitMs, signals.wakes))) return throwIfStopped(signals);
-    if (await work()) return;
-    await this.#workers.of(service).enter('locked');
-    this.#release(service);
   }
 
   /** Runs `work`, and lets updates do what that use allows. It ignores services whose worker the attempt doesn't have. */
@@ -117,11 +102,6 @@ export class Reservations {
     if (!this.has(service)) return;
     if (isProxyMembersStep(step)) this.#proxyLists.set(service, [...this.proxyLists(service), step]);
     if (this.#proxyLists.has(service)) this.#workers.of(service).catchUp();
-  }
-
-  async #reserve(service: string, waitMs?: number, signal?: AbortSignal): Promise<boolean> {
-    if (await this.#workers.of(service).reserve(waitMs, signal)) this.#names.add(service);
-    return this.has(service);
   }
 
   #release(service: string): void {

@@ -84,14 +84,9 @@ export class ServiceWorker {
     }
   }
 
-  /** For `Reservations`: takes the service before all waiting jobs. False: it stayed busy for `waitMs`, or until `signal`. */
-  async reserve(waitMs: number = Number.POSITIVE_INFINITY, signal?: AbortSignal): Promise<boolean> {
-    if (!this.isReserved || !Number.isFinite(waitMs)) return this.#queue.acquire(signal, true);
-    if (waitMs === 0) return false;
-    const timeout = new AbortController();
-    const ended = AbortSignal.any(signal ? [timeout.signal, signal] : [timeout.signal]);
-    void this.#options.clock.sleep(waitMs, ended).then(() => timeout.abort());
-    return this.#queue.acquire(ended, true).finally(() => timeout.abort());
+  /** For `Reservations`: takes the service before all waiting jobs. */
+  async reserve(): Promise<void> {
+    await this.#queue.acquire(undefined, true);
   }
 
   release(): void {

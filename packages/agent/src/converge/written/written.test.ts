@@ -49,7 +49,7 @@ async function scene(t: Test) {
       const manifest = manifestOf(revision, ...services);
       const hash = manifestHash(manifest);
       const secrets = services.length === 0 ? [] : [{ name: 'word', version: '1', value }];
-      host.converger.offer(manifest, hash, { retryFailed: false, secrets });
+      host.converger.offer(manifest, hash, { secrets });
       await until('the attempt to end', () => {
         const { state, runningHash, failedHash } = host.converger.report();
         return ['IDLE', 'FAILED'].includes(String(state)) && [runningHash, failedHash].includes(hash);

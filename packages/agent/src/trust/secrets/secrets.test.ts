@@ -90,7 +90,7 @@ t.test('a service with secrets survives restarts and rollbacks, and no secret is
   const offer = (host: typeof first, revision: number, fail: string) => {
     const manifest = manifestOf(revision, serviceOf(directory, fail));
     const secrets = [{ name: 'app-key', version: 'v1', value }];
-    host.converger.offer(manifest, manifestHash(manifest), { retryFailed: false, secrets });
+    host.converger.offer(manifest, manifestHash(manifest), { secrets });
   };
   const lacking = manifestOf(1, serviceOf(directory, ':', 'v0'));
   t.match(await first.converge(lacking), {
@@ -106,7 +106,7 @@ t.test('a service with secrets survives restarts and rollbacks, and no secret is
   t.equal(readFileSync(join(directory, 'config'), 'utf8'), `key ${value}\n`);
   t.ok(first.events.some(({ text }) => text === 'in with [secret app-key]'));
   t.notMatch(JSON.stringify(first.events), /hunter2/);
-  await until('the cleanup', () => !existsSync(join(dataDir, 'converge/attempt')));
+  await until('the cleanup', () => !existsSync(join(dataDir, 'converge/side-attempts/keeper.part')));
   t.strictSame(holding(dataDir), []);
   for (const name of ['secrets.key', 'converge/secrets.json', 'converge/state.json'])
     t.equal(statSync(join(dataDir, name)).mode & 0o777, 0o600, name);
@@ -114,7 +114,7 @@ t.test('a service with secrets survives restarts and rollbacks, and no secret is
   // Interrupted within a step: the journal contains how to undo it, with the value in the environment.
   offer(first, 3, `[ -e ${directory}/again ] && exit 3; touch ${directory}/again; sleep 60`);
   await until('the step to run', () => existsSync(join(directory, 'again')));
-  const journal = readFileSync(join(dataDir, 'converge/attempt/journal'), 'utf8');
+  const journal = readFileSync(join(dataDir, 'converge/side-attempts/keeper.part/journal'), 'utf8');
   t.match(journal, /^\{"kind":"sealed","sealed":"/m);
   t.strictSame(holding(dataDir), []);
   await first.converger.stop();
@@ -124,7 +124,7 @@ t.test('a service with secrets survives restarts and rollbacks, and no secret is
   t.equal(readFileSync(join(directory, 'undone'), 'utf8'), `${value}\n`);
   t.match(JSON.stringify(second.events), /in with \[secret app-key\]/);
   t.notMatch(JSON.stringify([second.events, second.converger.report()]), /hunter2/);
-  await until('the cleanup', () => !existsSync(join(dataDir, 'converge/attempt')));
+  await until('the cleanup', () => !existsSync(join(dataDir, 'converge/side-attempts/keeper.part')));
   t.strictSame(holding(dataDir), []);
   const [difference] = await second.converger.check(manifestOf(4, serviceOf(directory, 'true', 'v2')), [
     { name: 'app-key', version: 'v2', value: 'hunter2-other' },

@@ -210,7 +210,6 @@ export class SimulatedHost {
   #sendManifest(): void {
     const manifest = this.manifests.at(-1);
     const options = {
-      retryFailed: false,
       attempt: this.manifests.length,
       gate: { observeMs: 500, ...this.#gate },
       parts: this.parts,

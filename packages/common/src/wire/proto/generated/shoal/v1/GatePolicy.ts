@@ -67,10 +67,6 @@ export interface GatePolicy {
    */
   'refusal'?: (_shoal_v1_RefusedChange | null);
   /**
-   * Services whose entry in the manifest is unchanged are neither checked nor touched.
-   */
-  'onlyChanged'?: (boolean);
-  /**
    * With `adapts`: what earlier nodes of the rollout have answered since their change. This node then needs fewer requests.
    */
   'earlier'?: (_shoal_v1_EarlierRequests)[];
@@ -80,7 +76,6 @@ export interface GatePolicy {
   '_minRequests'?: "minRequests";
   '_brokenAnswers'?: "brokenAnswers";
   '_refusal'?: "refusal";
-  '_onlyChanged'?: "onlyChanged";
 }
 
 /**
@@ -145,10 +140,6 @@ export interface GatePolicy__Output {
    */
   'refusal'?: (_shoal_v1_RefusedChange__Output | null);
   /**
-   * Services whose entry in the manifest is unchanged are neither checked nor touched.
-   */
-  'onlyChanged'?: (boolean);
-  /**
    * With `adapts`: what earlier nodes of the rollout have answered since their change. This node then needs fewer requests.
    */
   'earlier': (_shoal_v1_EarlierRequests__Output)[];
@@ -158,5 +149,4 @@ export interface GatePolicy__Output {
   '_minRequests'?: "minRequests";
   '_brokenAnswers'?: "brokenAnswers";
   '_refusal'?: "refusal";
-  '_onlyChanged'?: "onlyChanged";
 }

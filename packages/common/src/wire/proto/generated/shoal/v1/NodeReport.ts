@@ -99,7 +99,7 @@ export interface NodeReport {
   'supply'?: (_shoal_v1_SupplyReport | null);
   /**
    * Of the services that changed when the running manifest was applied. Comes whenever `running_hash` does.
-   * With `Offer.parts`, a service keeps its evidence until it changes again.
+   * A service keeps its evidence until it changes again.
    */
   'evidence'?: (_shoal_v1_ServiceEvidence)[];
   /**
@@ -200,7 +200,7 @@ export interface NodeReport__Output {
   'supply'?: (_shoal_v1_SupplyReport__Output | null);
   /**
    * Of the services that changed when the running manifest was applied. Comes whenever `running_hash` does.
-   * With `Offer.parts`, a service keeps its evidence until it changes again.
+   * A service keeps its evidence until it changes again.
    */
   'evidence': (_shoal_v1_ServiceEvidence__Output)[];
   /**

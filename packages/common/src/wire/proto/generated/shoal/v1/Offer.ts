@@ -16,10 +16,6 @@ export interface Offer {
   'hash'?: (string);
   'revision'?: (number | string | Long);
   /**
-   * Try this hash although it failed on this node before: an operator asked for it.
-   */
-  'retryFailed'?: (boolean);
-  /**
    * How a changed service's own traffic is judged, beside its health. Absent, as a whole or in part: the agent's defaults.
    */
   'gate'?: (_shoal_v1_GatePolicy | null);
@@ -40,7 +36,7 @@ export interface Offer {
    */
   'compressed'?: (_shoal_v1_CompressedManifest | null);
   /**
-   * Applied side by side. With parts, `attempt` and `revision` are the highest of theirs, and `gate` and `retry_failed` aren't used.
+   * Applied side by side. `attempt` is the highest of theirs, and `gate` isn't used. Version 0.4 may send none, for one part with all services.
    */
   'parts'?: (_shoal_v1_OfferPart)[];
   /**
@@ -57,10 +53,6 @@ export interface Offer__Output {
   'manifest': (_shoal_v1_SignedDocument__Output | null);
   'hash': (string);
   'revision': (number);
-  /**
-   * Try this hash although it failed on this node before: an operator asked for it.
-   */
-  'retryFailed': (boolean);
   /**
    * How a changed service's own traffic is judged, beside its health. Absent, as a whole or in part: the agent's defaults.
    */
@@ -82,7 +74,7 @@ export interface Offer__Output {
    */
   'compressed'?: (_shoal_v1_CompressedManifest__Output | null);
   /**
-   * Applied side by side. With parts, `attempt` and `revision` are the highest of theirs, and `gate` and `retry_failed` aren't used.
+   * Applied side by side. `attempt` is the highest of theirs, and `gate` isn't used. Version 0.4 may send none, for one part with all services.
    */
   'parts': (_shoal_v1_OfferPart__Output)[];
   /**

@@ -8,7 +8,7 @@ import type { Long } from '@grpc/proto-loader';
  */
 export interface OfferPart {
   /**
-   * Empty: all that no other part names.
+   * Empty: all that no other part names. If no part is empty, those belong to the last one.
    */
   'services'?: (string)[];
   'revision'?: (number | string | Long);
@@ -24,7 +24,7 @@ export interface OfferPart {
  */
 export interface OfferPart__Output {
   /**
-   * Empty: all that no other part names.
+   * Empty: all that no other part names. If no part is empty, those belong to the last one.
    */
   'services': (string)[];
   'revision': (number);
