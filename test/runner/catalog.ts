@@ -60,6 +60,13 @@ export function compiledPath(source: string): string {
 export const groups: ReadonlyMap<string, readonly string[]> = new Map([
   ['retire', ['test/lab/subjects/upgrade/upgrade-', 'test/integration/released', 'base/text/text.']],
   [
+    'model',
+    [
+      ...['subjects/teams/', 'subjects/engine/', 'converge/drift.', 'changes/service-releases.'],
+      ...['sim/teams-histories.', 'attempt/engine-histories.'],
+    ],
+  ],
+  [
     'results',
     [
       ...[

@@ -1,4 +1,11 @@
-import { type ApplyResult, blueprintFilesOf, type OperationInput, sha256 } from '@shoal/common';
+import {
+  type ApplyResult,
+  blueprintFilesOf,
+  nodesDone,
+  type OperationInput,
+  sha256,
+  type SpecEdit,
+} from '@shoal/common';
 import { until } from '@shoal/common/testing/until';
 import { type Test, t } from 'tap';
 import type { Actor } from '../base/callers/actor.js';
@@ -300,6 +307,94 @@ t.test("a restore is checked against today's spec, and the watch restores only i
   const undo = { from: 1, revision: 2, units: ['shop'], reason: 'bad', together: { writes: [] } };
   await c.done(c.queue.run(() => c.specChanges.undo(undo)));
   t.has((await c.wanted()).spec.services, { shop: sites.shop, blog: { params: { listenPort: 92 } } });
+});
+
+/** Revision 4 is a canary of shop that is aborted after revision 5, of blog, has succeeded. Revision 6 corrects the spec. */
+async function withAbortedShop(t: Test, keep = false) {
+  const c = await cluster(t, sites);
+  await c.done(c.deploy('shop', 's1'));
+  await c.done(c.deploy('blog', 'b1'));
+  await c.waiting(c.deploy('shop', 's2', { strategy: 'canary' }));
+  await c.done(c.deploy('blog', 'b2'));
+  await c.driver.request({ what: 'abort', revision: 4, keep }, admin);
+  await until('the corrected spec', () => c.rollouts.versions.lastSuccess === 6);
+  await ended(c.controller, 4);
+  return c;
+}
+
+t.test("a revision that succeeded is restored without another service's failed release", async (t) => {
+  const c = await withAbortedShop(t);
+  const warnings = [
+    /^Revision 5 contains a change of shop that didn't succeed in revision 4. Restoring what ran then/,
+  ];
+  t.match(await c.serviceReleases.plan({ service: 'shop', revision: 5 }, admin), {
+    revision: 3,
+    changes: { length: 0 },
+    warnings,
+  });
+  const restores = [
+    () => c.specChanges.restore({ revision: 5 }, admin),
+    () => c.specChanges.restore({ revision: 5, services: ['blog', 'shop'] }, admin),
+  ];
+  for (const restore of restores) {
+    await c.done(c.deploy('shop', 's3'));
+    await c.done(c.deploy('blog', 'b3'));
+    const restored = await restore();
+    t.match(restored, { warnings });
+    await c.done(restored);
+    t.same([...c.running('shop'), ...c.running('blog')], ['s1', 's1', 'b2', 'b2']);
+  }
+});
+
+t.test("a failed release that wasn't rolled back is restored with a warning", async (t) => {
+  const c = await withAbortedShop(t, true);
+  t.match(await c.serviceReleases.plan({ service: 'shop', revision: 5 }, admin), {
+    revision: 5,
+    warnings: [/^Revision 5 contains a change of shop that didn't succeed in revision 4$/],
+  });
+});
+
+t.test("the revision after a failed one shows only its author's change", async (t) => {
+  const c = await cluster(t, sites);
+  c.nodes[0].behavior = 'fail';
+  t.has(await c.done(c.deploy('shop', 's1')), { status: 'failed', undone: true });
+  const { revision } = await c.done(c.deploy('blog', 'b1'));
+  const { from, changes } = await c.revisions.diff(undefined, revision);
+  t.same([from, changes.map(({ path }) => path)], [1, ['services.blog.params.upload']]);
+});
+
+t.test('a rollout counts only the nodes that it changes, also if it runs alone', async (t) => {
+  const c = await cluster(t, sites);
+  const rollout = await c.rollouts.get(await c.waiting(c.deploy('shop', 's1', { strategy: 'canary' })));
+  t.same([rollout.nodes.map(({ node }) => node), nodesDone(rollout)], [['n1', 'n2'], '1 of 2']);
+});
+
+t.test("the cluster's settings are queued, undone and corrected like a service", async (t) => {
+  const c = await cluster(t, sites);
+  const edit = async (...edits: SpecEdit[]) => {
+    const { spec, editOf = 0 } = await c.specChanges.edit({ edits }, admin);
+    return c.specChanges.apply({ spec, editOf, file, reason: '', strategy: 'canary' }, admin);
+  };
+  const hostsFile = { op: 'set', path: ['hostsFile'], value: true } as const;
+  await c.waiting(
+    edit(hostsFile, { op: 'set', path: ['services', 'shop', 'params', 'listenPort'], value: 91 }),
+  );
+  t.has(await c.rollouts.get(2), { services: ['shop'], settings: true });
+  t.has(await c.done(c.deploy('blog', 'b1')), { status: 'succeeded', settings: undefined });
+  t.equal(c.rollouts.versions.goodContent?.spec.hostsFile, undefined, "they haven't succeeded with it");
+  const queued = await edit({ ...hostsFile, value: false });
+  t.match(await c.rollouts.get(queued.revision), { message: /both change the cluster's settings/ });
+  for (const revision of [4, 2]) {
+    await c.driver.request({ what: 'abort', revision }, admin);
+    await ended(c.controller, revision);
+  }
+  await until('the corrected spec', async () => (await c.wanted()).spec.hostsFile === undefined);
+  t.has((await c.wanted()).spec.services, { shop: sites.shop });
+
+  const { revision } = await c.done(edit(hostsFile));
+  await c.done(c.deploy('blog', 'b2'));
+  await c.done(c.specChanges.restore({ revision: revision - 1, settings: true }, admin));
+  t.same([(await c.wanted()).spec.hostsFile, c.running('blog')], [undefined, ['b2', 'b2']]);
 });
 
 t.test('the history includes revisions of earlier versions, and is searched in pages', async (t) => {

@@ -115,6 +115,28 @@ t.test('manual changes on a host', { jobs: 2 }, async (t) => {
   ]);
 });
 
+t.test('a change of another service repairs nothing, and an unchanged spec repairs everything', async (t) => {
+  const [node] = cluster.nodes as [Host, Host];
+  const withNotes = (text: string): string =>
+    `${spec}  notes:\n    blueprint: app\n    nodes: [node1]\n    params: { command: [sleep, ${text}] }\n`;
+  const byHand = async (): Promise<string> =>
+    (await node.exec('systemctl is-active nginx; grep -c "by hand" /etc/nginx/nginx.conf', { check: false }))
+      .stdout;
+  await node.exec('echo "# by hand" >> /etc/nginx/nginx.conf && systemctl stop nginx');
+  await cluster.lab.waitFor(async () => (await drifts(node)).length === 2, {
+    what: 'the drift',
+    timeoutMs: 60_000,
+    intervalMs,
+  });
+  for (const text of ['1d', '2d']) {
+    await cluster.apply(withNotes(text), 'another service');
+    t.same(await byHand(), 'inactive\n1\n');
+  }
+  const { stdout, stderr } = await cluster.shoal(['apply', '-'], { input: withNotes('2d') });
+  t.match(stdout + stderr, /Repairing the drift of web on node1\n.*No changes/s);
+  t.ok(await isWhole(node, 'web'));
+});
+
 const observedMs = 15_000;
 
 /** Milliseconds of processor time that the agent takes while it is observed. */

@@ -91,3 +91,39 @@ t.test('a version that was refused after its migration is accepted after the upg
   await upgrade(t, scene);
   await finish(t, scene, 'accept', 'shop-moved');
 });
+
+t.test('two waiting canaries and a queue are finished after the upgrade', async (t) => {
+  const scene = await Scene.create(t, ['shop', 'blog', 'wiki'], { binds: { '/opt/new': newPackages } });
+  await scene.begin(scene.spec({}, { gate: { observe: '1s' } }));
+  for (const [revision, name] of [
+    [2, 'shop'],
+    [3, 'blog'],
+  ] as const) {
+    t.match(await scene.deploy(name, `${name}-2`, '--strategy', 'canary', '--no-wait'), /^0:/);
+    t.match(await scene.settled(revision), { status: 'awaiting-promotion' });
+  }
+  t.match(await scene.deploy('wiki', 'wiki-2'), /^0:/);
+  // The load balancer needs both canaries' services, so its changes wait for them.
+  t.match(await scene.run(['service', 'set', 'edge', 'maxBodySize=2m', '--no-wait']), /^0:/);
+  t.match(await scene.rollout(5), { queued: { behind: [2, 3] } });
+  const names = ['shop', 'blog', 'wiki'];
+  const starts = () => Promise.all(names.map((name) => scene.starts(name)));
+  const [before, load] = [await starts(), await scene.startLoad(t, names)];
+
+  const text = await scene.run(['upgrade', ...files('shoal-agent', 'shoal-controller'), '--yes']);
+  t.match(text, new RegExp(`^0:.*3 on ${version}`, 's'));
+  t.same(await starts(), before, 'the upgrade starts no release');
+  t.match(await scene.run(['rollout', 'promote', '--revision', '3', '--follow']), /^0:/);
+  await scene.run(['rollout', 'abort', '--revision', '2', '--follow']);
+  t.match(await scene.settled(2), { status: 'aborted', undone: true });
+  t.match(await scene.settled(5), { status: 'succeeded', services: ['edge'] });
+  t.same(await Promise.all(names.map((name) => scene.answers(name))), [
+    ['shop-1', 'shop-1'],
+    ['blog-2', 'blog-2'],
+    ['wiki-2', 'wiki-2'],
+  ]);
+  const spec = (await scene.cluster.shoal(['revision', 'show'])).stdout;
+  t.match(spec, await scene.upload('shop', 'shop-1'), 'the spec is without the aborted release');
+  t.match(spec, await scene.upload('blog', 'blog-2'));
+  t.equal((await load.stop()).standardFailures, 0);
+});

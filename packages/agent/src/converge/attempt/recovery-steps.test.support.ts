@@ -85,7 +85,8 @@ export async function killedInTheMiddle(t: Test, root: string, name: string, kin
       const waited = seen();
       const host = await startHost(t, { dataDir });
       const outcome = await until('the end', () => ended(host));
-      t.same(readdirSync(join(dataDir, 'converge')), ['state.json', 'state.json.copy']);
+      const left = readdirSync(join(dataDir, 'converge'), { recursive: true });
+      t.same(left, ['side-attempts', 'state.json', 'state.json.copy']);
       if (recovery === 'undone') {
         t.equal(outcome, 'FAILED');
         t.match(host.converger.report().failure, { step: 'guard', undone: true });

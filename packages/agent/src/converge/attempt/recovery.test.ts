@@ -40,7 +40,7 @@ function scene(t: Case, port: number): Scene {
 
 function leftovers({ directory, dataDir }: Scene): string[] {
   const staged = readdirSync(directory).filter((name) => name.startsWith('.shoal'));
-  return [...staged, ...readdirSync(join(dataDir, 'converge'))];
+  return [...staged, ...readdirSync(join(dataDir, 'converge'), { recursive: true, encoding: 'utf8' })];
 }
 
 /** Blocks until `go` exists, fails when `fail` does; notes each run. */
@@ -92,7 +92,7 @@ t.test('killed in the middle of a step, the next agent waits for its command and
   t.equal(await fetchText(s.url), 'two');
   t.same(notesOf(s.directory), ['start', 'reload'], 'adopted, not started again');
   t.match(host.kinds(), ['marker:unchanged', 'block:started']);
-  t.same(leftovers(s), ['state.json', 'state.json.copy']);
+  t.same(leftovers(s), ['side-attempts', 'state.json', 'state.json.copy']);
 });
 
 t.test('killed in the middle, and failing after: all of both agents is undone', async (t) => {
@@ -121,7 +121,7 @@ t.test('killed in the middle, and failing after: all of both agents is undone', 
   t.notOk(existsSync(join(s.directory, 'made')));
   t.equal(await fetchText(s.url), 'one');
   t.same(notesOf(s.directory), ['start'], 'the process was never touched');
-  t.same(leftovers(s), ['state.json', 'state.json.copy']);
+  t.same(leftovers(s), ['side-attempts', 'state.json', 'state.json.copy']);
 });
 
 t.test('a process that restarts with the new files before its turn gets the old ones back', async (t) => {
@@ -177,7 +177,7 @@ t.test('killed while undoing, the next agent undoes the rest', async (t) => {
   t.match(report.failure, { step: 'failing', message: 'false exited with 1', undone: true });
   t.equal(readFileSync(join(s.directory, 'marker'), 'utf8'), 'one');
   t.equal(await fetchText(s.url), 'one');
-  t.same(leftovers(s), ['state.json', 'state.json.copy']);
+  t.same(leftovers(s), ['side-attempts', 'state.json', 'state.json.copy']);
 });
 
 t.test('stopped gracefully in the middle of a step, the next agent goes on', async (t) => {
