@@ -53,6 +53,10 @@ export function RestoreRevision(props: RestoreRevisionProps): JSX.Element {
     },
     [revision],
   );
+  const unproved = useQuery(
+    (signal) => call('revision.get', { number: revision, forRestore: true }, signal),
+    [revision],
+  );
   const submit = (event: Event) => {
     event.preventDefault();
     void run(async () => {
@@ -97,6 +101,11 @@ export function RestoreRevision(props: RestoreRevisionProps): JSX.Element {
             blueprints, images and secret values as before. Changes from revision {basedOn}:
           </p>
         )}
+        {unproved.data?.restoreWarnings?.map((text) => (
+          <Notice key={text} tone="warn" title="It contains a change that didn’t succeed">
+            <p>{text}.</p>
+          </Notice>
+        ))}
         <LostRules texts={lostRules.data ?? []} />
         <RevisionDifference from={basedOn} to={revision} services={services} />
         <PausesGit />

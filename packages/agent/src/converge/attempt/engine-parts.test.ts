@@ -318,6 +318,7 @@ t.test(
     host.offer(manifestOf(2, ...base.with(0, a2)));
     await host.runs(a2);
     host.check('b is untouched', hasDrift() && host.machine.filesOf('b').conf === 'edited');
-    await host.converger.repair('b');
+    void host.converger.repair('b');
+    await host.expect('the repair', () => !hasDrift());
   }),
 );

@@ -152,6 +152,8 @@ export interface ChangeOperations {
     input: {
       /** Default: the newest. */
       number?: RevisionNumber;
+      /** Also return `restoreWarnings`. Default: false. */
+      forRestore?: boolean;
     };
     output: RevisionDetail;
   };

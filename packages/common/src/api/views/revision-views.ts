@@ -45,6 +45,8 @@ export interface RevisionSummary {
 export interface RevisionDetail extends RevisionView {
   /** The spec as its author wrote it (YAML). */
   readonly spec: string;
+  /** The unsuccessful changes in it, and what a restore does about them. */
+  readonly restoreWarnings?: readonly string[];
 }
 
 /** A spec after edits. It isn't stored. */

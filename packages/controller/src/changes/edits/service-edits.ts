@@ -96,24 +96,21 @@ export class ServiceEdits {
     };
   }
 
-  /** @throws ShoalError like `mergeEdit` */
+  /**
+   * The request itself says what a change is about: a Git commit has a `selection`, an edit has `editOf`, and anything else is a
+   * whole spec. While no spec is wanted, there is nothing to keep for the other services.
+   * @throws ShoalError like `mergeEdit`
+   */
   async merge(request: EditRequest, withOwn: WithOwnBlueprints): Promise<MergedEdit> {
     const { spec, file, editOf, uploads = {}, renews = [], selection } = request;
-    if (selection && this.#deps.rollouts.versions.wanted > 0)
-      return this.#select(request, selection, withOwn);
-    const deployed = [...Object.keys(uploads), ...renews];
-    if (editOf === undefined && deployed.length === 0) return { spec };
+    const hasWanted = this.#deps.rollouts.versions.wanted > 0;
+    if (selection && hasWanted) return this.#select(request, selection, withOwn);
+    if (editOf === undefined) return { spec };
     const { revision, text: current, content: base } = await this.snapshot();
-    // Version 0.3 deploys by sending the unchanged text.
-    if (editOf === undefined && spec !== current) return { spec };
-    const original = editOf === undefined ? spec : (await this.snapshot(editOf)).text;
+    const original = (await this.snapshot(editOf)).text;
     const { text, services } = await mergeEdit({ original, edited: spec, current }, file);
-    // If nothing has succeeded yet, nothing can be kept.
-    if (this.#deps.rollouts.versions.wanted === 0) return { spec: text };
-    return {
-      spec: text,
-      subset: { services: withExtenders([...services, ...deployed], base.spec), revision, base },
-    };
+    const own = withExtenders([...services, ...Object.keys(uploads), ...renews], base.spec);
+    return { spec: text, ...(hasWanted && { subset: { services: own, revision, base } }) };
   }
 
   async #select(

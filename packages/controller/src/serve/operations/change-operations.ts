@@ -78,7 +78,11 @@ export const changeOperations: Rows<ChangeOperations, CoreOperationDeps> = {
     role: 'viewer',
     scope: 'open',
     http: { method: 'GET', path: '/revision' },
-    run: ({ number }, { parts }) => parts.revisions.get(number),
+    async run({ number, forRestore }, { parts }) {
+      const revision = await parts.revisions.get(number);
+      if (!forRestore) return revision;
+      return { ...revision, restoreWarnings: (await parts.serviceEdits.wholeAt(revision.number)).warnings };
+    },
   },
   'revision.diff': {
     summary: 'Show what changed between two revisions',

@@ -1,5 +1,6 @@
 import type { ControllersView } from '@shoal/common';
 import type { Roster } from '../../base/roster/roster.js';
+import type { ServiceEdits } from '../../changes/edits/service-edits.js';
 import type { NodeChanges } from '../../changes/node-changes.js';
 import type { Scopes } from '../../changes/scopes/scopes.js';
 import type { SpecChanges } from '../../changes/spec-changes.js';
@@ -42,6 +43,7 @@ export interface CoreOperationDeps {
   readonly takeover: Pick<Takeover, 'view' | 'takeOver'>;
   /** Undefined with the embedded store. */
   readonly roster?: (Pick<Roster, 'stepDown'> & { readonly self: { readonly name: string } }) | undefined;
+  readonly serviceEdits: Pick<ServiceEdits, 'wholeAt'>;
   readonly specChanges: Pick<SpecChanges, 'edit' | 'apply' | 'restore' | 'scale'>;
   readonly scopes: Pick<Scopes, keyof Scopes>;
   readonly secrets: Pick<Secrets, 'list'>;

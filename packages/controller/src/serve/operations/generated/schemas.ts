@@ -3186,6 +3186,11 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
           'The controller made it so that the spec matches the result of a rollout. It changes no node.',
       },
       spec: { type: 'string', description: 'The spec as its author wrote it (YAML).' },
+      restoreWarnings: {
+        type: 'array',
+        items: { type: 'string' },
+        description: 'The unsuccessful changes in it, and what a restore does about them.',
+      },
     },
     required: ['number', 'createdAt', 'author', 'reason', 'status', 'specHash', 'basedOn', 'spec'],
     additionalProperties: false,
@@ -8104,7 +8109,10 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
   'revision.get': {
     input: {
       type: 'object',
-      properties: { number: { type: 'integer', minimum: 1, description: 'Default: the newest.' } },
+      properties: {
+        number: { type: 'integer', minimum: 1, description: 'Default: the newest.' },
+        forRestore: { type: 'boolean', description: 'Also return `restoreWarnings`. Default: false.' },
+      },
       additionalProperties: false,
     },
     output: { $ref: '#/components/schemas/RevisionDetail' },
