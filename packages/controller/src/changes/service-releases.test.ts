@@ -1,11 +1,4 @@
-import {
-  type ApplyResult,
-  blueprintFilesOf,
-  nodesDone,
-  type OperationInput,
-  sha256,
-  type SpecEdit,
-} from '@shoal/common';
+import { type ApplyResult, blueprintFilesOf, nodesDone, type OperationInput, sha256 } from '@shoal/common';
 import { until } from '@shoal/common/testing/until';
 import { type Test, t } from 'tap';
 import type { Actor } from '../base/callers/actor.js';
@@ -371,7 +364,7 @@ t.test('a rollout counts only the nodes that it changes, also if it runs alone',
 
 t.test("the cluster's settings are queued, undone and corrected like a service", async (t) => {
   const c = await cluster(t, sites);
-  const edit = async (...edits: SpecEdit[]) => {
+  const edit = async (...edits: OperationInput<'spec.edit'>['edits']) => {
     const { spec, editOf = 0 } = await c.specChanges.edit({ edits }, admin);
     return c.specChanges.apply({ spec, editOf, file, reason: '', strategy: 'canary' }, admin);
   };

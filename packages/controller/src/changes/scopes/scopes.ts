@@ -362,7 +362,11 @@ export class Scopes {
   /** A revision that was rolled back grants nothing, but it can be retried, so what it uses stays protected. */
   #protected(): number[] {
     const { targets, rollouts } = this.#deps;
-    return [...rollouts.current.map(({ revision }) => revision), ...targets.revisions()];
+    return [
+      ...rollouts.versions.goodRevisions,
+      ...rollouts.current.map(({ revision }) => revision),
+      ...targets.revisions(),
+    ];
   }
 
   /** Who set the newest version; undefined if there is none. */

@@ -26,7 +26,7 @@ async function wasServingWell(
       },
     },
     topology: { content: { spec: {} }, httpPools: () => [], graph: { allDependencies: () => [] } },
-    ...{ changed: new Set(), rehearsals: [], intended: [], strictness: {} },
+    ...{ changed: new Set(Object.keys(services)), rehearsals: [], intended: [], strictness: {} },
     goodUntil: new Map([['a', goodUntil]]),
     now: () => startedAt + 20_000,
   };
@@ -55,7 +55,7 @@ t.test('a node gets the requests of those that passed before it, unless it is th
       httpPools: () => [],
       graph: { allDependencies: () => [], to: () => [] },
     },
-    ...{ changed: new Set(), rehearsals: [], intended: [], strictness: {}, goodUntil: new Map() },
+    ...{ changed: new Set(['shop']), rehearsals: [], intended: [], strictness: {}, goodUntil: new Map() },
     now: () => startedAt,
   };
   const watch = new ChangeWatch(2, deps as unknown as ChangeWatchDeps);

@@ -197,7 +197,10 @@ function fakeGossipKeys(note: Note): Pick<AllOperationDeps, 'gossipKeys'> {
 
 function fakeChanges(
   note: Note,
-): Pick<AllOperationDeps, 'adoptions' | 'planner' | 'specChanges' | 'revisions' | 'rollouts' | 'driver'> {
+): Pick<
+  AllOperationDeps,
+  'adoptions' | 'planner' | 'serviceEdits' | 'specChanges' | 'revisions' | 'rollouts' | 'driver'
+> {
   return {
     planner: {
       removalWarnings: async () => [],
@@ -246,6 +249,7 @@ function fakeChanges(
       }),
       apply: async () => ({ revision: 2, changed: true }),
     },
+    serviceEdits: { wholeAt: () => Promise.reject(new Error('no restore is prepared')) },
     specChanges: {
       apply: async (input, actor) => {
         note('specChanges.apply', { input, actor });
