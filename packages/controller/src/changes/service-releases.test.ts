@@ -145,9 +145,7 @@ t.test('secrets and blueprints are renewed and restored only if no other service
     const text = blueprint.replaceAll('web', name).replace('1.0.0', '1.1.0');
     await c.library.add(blueprintFilesOf({ 'blueprint.yaml': text }, name), admin);
   }
-  const { spec } = await c.revisions.get();
-  const old = { spec, file, reason: '', basedOn: 1, uploads: { shop: await c.upload('shop', 'one') } };
-  t.same((await c.done(c.specChanges.apply(old, admin))).services, ['shop'], 'a deploy by version 0.3');
+  t.same((await c.done(c.deploy('shop', 'one'))).services, ['shop']);
   const plan = await c.planner.plan(await c.form('a.drift', 'repair'), admin);
   await t.rejects(c.set('a.params.novel', 1), { message: /novel/, hint: /a keeps web@1.0.0/ });
   t.same([plan.secrets, plan.blueprints], [[], []]);

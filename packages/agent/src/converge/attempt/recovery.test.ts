@@ -278,7 +278,7 @@ t.test('what goes wrong beside the steps leaves nobody waiting', async (t) => {
     cleanUp: async () => {},
     reportRetry: () => assert.fail('nothing is retried'),
   });
-  const manifest = manifestOf(1);
+  const manifest = manifestOf(1, toyService({ directory: t.testdir(), port: 1, body: '' }));
   loop.offer({ manifest, hash: 'h', attempt: 1 });
   loop.start();
   loop.offer({ manifest, hash: 'i', attempt: 2 });

@@ -25,7 +25,12 @@ async function wasServingWell(
         return { windows: new Map(periods.map(({ node }) => [node, window])) };
       },
     },
-    topology: { content: { spec: {} }, httpPools: () => [], graph: { allDependencies: () => [] } },
+    topology: {
+      content: { spec: {} },
+      httpPools: () => [],
+      callers: () => [],
+      graph: { allDependencies: () => [] },
+    },
     ...{ changed: new Set(Object.keys(services)), rehearsals: [], intended: [], strictness: {} },
     goodUntil: new Map([['a', goodUntil]]),
     now: () => startedAt + 20_000,
@@ -53,6 +58,7 @@ t.test('a node gets the requests of those that passed before it, unless it is th
     topology: {
       content: { spec: {} },
       httpPools: () => [],
+      callers: () => [],
       graph: { allDependencies: () => [], to: () => [] },
     },
     ...{ changed: new Set(['shop']), rehearsals: [], intended: [], strictness: {}, goodUntil: new Map() },
