@@ -146,7 +146,6 @@ export class Commits {
       ...(sent !== input.spec && { sentHash: contentHash(sent) }),
       ...(uploads.length > 0 && { uploads }),
       basedOn: latest,
-      ...(wanted !== latest && { replaces: wanted }),
       blueprints: snapshot.hashes,
       secrets: versions,
       ...decisions,
@@ -207,7 +206,7 @@ export class Commits {
       ...(only && { only }),
       ...(input.isCorrection && { isCorrection: input.isCorrection }),
     };
-    const rollout = beginRollout({ revision, from: wanted, at, policy });
+    const rollout = { ...beginRollout({ revision, from: wanted, at, policy }), editOf: wanted };
     const summary = summarizeRevision(await this.#withSpec(wanted), { ...record, spec });
     const together = typeof input.together === 'function' ? input.together(revision, owned) : input.together;
     const writes = [

@@ -194,8 +194,7 @@ async function commit(
   const policy = policyOf((await parseSpecAsync(record.spec, record.file)).rollout);
   const { nodes: _, ...begun } = beginRollout({ revision, from, at, policy });
   const { open: _open, ...head } = next.head;
-  const { replaces: _replaces, ...restored } = record;
-  next.set(keys.revision(revision), { ...restored, basedOn: head.latest });
+  next.set(keys.revision(revision), { ...record, basedOn: head.latest });
   // It owns every service that some node may have in another version.
   const targets = next.under<Target>(keys.targets);
   const others = new Set([

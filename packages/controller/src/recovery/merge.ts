@@ -72,16 +72,16 @@ function* mergeRevisions(next: Snapshot, copy: Snapshot, numbers: Map<number, nu
     const known = next.value<Header>(keys.rollout(number));
     if (rollout !== undefined && rollout.status !== known?.status) {
       const from = numbers.get(rollout.from) ?? 0;
-      next.set(keys.rollout(number), { ...rollout, revision: number, from });
+      next.set(keys.rollout(number), {
+        ...rollout,
+        revision: number,
+        from,
+        editOf: numbers.get(rollout.editOf ?? 0),
+      });
       yield `Revision ${record.number} by ${record.author} (${rollout.status}): ${record.reason || 'no reason given'}`;
     }
     if (same !== undefined) continue;
-    const { replaces: _, ...own } = record;
-    next.set(keys.revision(number), {
-      ...(number === record.number ? record : own),
-      number,
-      basedOn: latest,
-    });
+    next.set(keys.revision(number), { ...record, number, basedOn: latest });
     latest = number;
   }
   // A rollout from the backup can succeed here while the nodes on which it failed are still offline.

@@ -99,7 +99,7 @@ export type RolloutAction = 'promote' | 'resume' | 'retry' | 'pause' | 'abort' |
 export interface RolloutView {
   readonly revision: Integer;
   readonly from: Integer;
-  /** Other revisions lie between `from` and it, or have followed it. To undo it, restore only its `services`. */
+  /** Other changes lie between `from` and it, or have followed it. To undo it, restore only its `services`. */
   readonly isPartial?: boolean;
   /** It also changes `network`, `offSite` or `hostsFile`. */
   readonly settings?: boolean;

@@ -159,7 +159,9 @@ export class Rollouts {
       this.#current.has(state.revision) ? state.revision : latest,
       this.#deps.holds?.isHeld,
     );
-    return state.revision === latest && state.from === latest - 1 ? view : { ...view, isPartial: true };
+    return state.revision === latest && state.from === (state.editOf ?? latest - 1)
+      ? view
+      : { ...view, isPartial: true };
   }
 
   #publish(state: RolloutState): void {
@@ -261,10 +263,16 @@ export class Rollouts {
 
   /** Starts a queued rollout. Its deadline counts from now. */
   async start(queued: RolloutState, replaces: readonly RolloutState[], at: number): Promise<void> {
-    const { revision, policy, needs = [], startedAt } = queued;
+    const { revision, policy, needs = [], startedAt, editOf = revision - 1 } = queued;
     const units = unitsOf(queued);
     const from = policy.isUndo ? queued.from : await this.changes.before(units, revision);
-    const state = { ...beginRollout({ revision, from, at, policy }), ...owning(units), needs, startedAt };
+    const state = {
+      ...beginRollout({ revision, from, at, policy }),
+      ...owning(units),
+      needs,
+      startedAt,
+      editOf,
+    };
     await this.#mustStore(withRollout(this.#head, this.current, { state, replaces }, at), revision);
   }
 

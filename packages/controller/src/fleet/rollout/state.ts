@@ -58,6 +58,8 @@ export interface RolloutState {
   readonly revision: number;
   /** A revision that has its services as they were when it started; 0: none. */
   readonly from: number;
+  /** The revision whose spec its author has changed. It skips those that had failed. Absent: unknown. */
+  readonly editOf?: number;
   /** The services that it changes. */
   readonly services: readonly string[];
   /** The other services that those need. Absent: none. */

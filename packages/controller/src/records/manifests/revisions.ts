@@ -50,8 +50,6 @@ export interface RevisionRecord {
   /** The checksums of its uploads. Absent: none. */
   readonly uploads?: readonly string[];
   readonly basedOn: number;
-  /** The revision whose spec it changes. Absent unless that is older than `basedOn`, which had failed. */
-  readonly replaces?: number;
   /**
    * Hashes of the blueprints by their names in the spec, so that the revision's meaning doesn't change with
    * the blueprints.
@@ -220,7 +218,8 @@ export class Revisions {
   async diff(from?: number, to?: number): Promise<RevisionDiff> {
     const last = to ?? (await this.head()).value.latest;
     const after = await this.record(last);
-    const first = from ?? after.replaces ?? after.basedOn;
+    const rollout = await getJson<{ readonly editOf?: number }>(this.#store, keys.rollout(last));
+    const first = from ?? rollout?.value.editOf ?? after.basedOn;
     const before = first === 0 ? undefined : await this.record(first);
     const beforeSpec = before === undefined ? undefined : await parseSpecAsync(before.spec, before.file);
     const afterSpec = await parseSpecAsync(after.spec, after.file);

@@ -702,7 +702,7 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
       isPartial: {
         type: 'boolean',
         description:
-          'Other revisions lie between `from` and it, or have followed it. To undo it, restore only its `services`.',
+          'Other changes lie between `from` and it, or have followed it. To undo it, restore only its `services`.',
       },
       settings: { type: 'boolean', description: 'It also changes `network`, `offSite` or `hostsFile`.' },
       status: {
@@ -4199,7 +4199,7 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
       isPartial: {
         type: 'boolean',
         description:
-          'Other revisions lie between `from` and it, or have followed it. To undo it, restore only its `services`.',
+          'Other changes lie between `from` and it, or have followed it. To undo it, restore only its `services`.',
       },
       settings: { type: 'boolean', description: 'It also changes `network`, `offSite` or `hostsFile`.' },
       status: {
