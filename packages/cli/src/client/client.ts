@@ -1,4 +1,4 @@
-import type { ChannelCredentials } from '@grpc/grpc-js';
+import type { ChannelCredentials, ServiceError } from '@grpc/grpc-js';
 import type {
   OperationInput,
   OperationOutput,
@@ -9,9 +9,11 @@ import type {
 import {
   controllerChannelOptions,
   explainConnectionError,
+  formatDuration,
   fromServiceError,
   isConnectionFailure,
   loadGrpc,
+  onlyReads,
   ShoalError,
   services,
   version,
@@ -95,6 +97,18 @@ async function explain(error: unknown, { server, context, otherControllers }: Ta
   return known;
 }
 
+/** The controller doesn't drop a request when its client stops waiting. */
+function changeTimeout(timeoutMs: number, cause: ServiceError): ShoalError {
+  return new ShoalError(
+    'change-timeout',
+    `The controller didn't answer within ${formatDuration(timeoutMs)}. The change may have been committed, or may still be`,
+    {
+      hint: 'Check before you repeat it. `shoal revision ls` lists changes of the spec, and `shoal events` others.',
+      cause,
+    },
+  );
+}
+
 /** If the target is this host's controller, and systemd has just started it, waits until it answers. */
 export async function waitForLocalController(to: Target): Promise<void> {
   if (to.file !== installedCredentialsFile) return;
@@ -164,7 +178,7 @@ function channelCredentials({
 }
 
 function connectToOne(to: Target, channel: ChannelCredentials, timeoutMs: number): Connection {
-  const { connectivityState, Metadata } = loadGrpc();
+  const { connectivityState, Metadata, status } = loadGrpc();
   const client: OperationsClient = new (services().Operations)(to.server, channel, {
     ...controllerChannelOptions,
     ...(to.otherControllers && failoverOptions),
@@ -174,15 +188,19 @@ function connectToOne(to: Target, channel: ChannelCredentials, timeoutMs: number
   const metadata = new Metadata();
   if (to.token !== undefined) metadata.set('authorization', `Bearer ${to.token}`);
   let wasAnswered = false;
+  const isConnected = () => client.getChannel().getConnectivityState(false) === connectivityState.READY;
   return {
-    isBroken: () =>
-      wasAnswered && client.getChannel().getConnectivityState(false) !== connectivityState.READY,
+    isBroken: () => wasAnswered && !isConnected(),
     call: (operation, input) =>
       new Promise((resolve, reject) => {
         const deadline = new Date(Date.now() + timeoutMs);
         client.Call(toRequest(operation, input), metadata.clone(), { deadline }, (error, response) => {
           wasAnswered = true;
-          if (error !== null) explain(error, to).then(reject, reject);
+          // Without a connection, the request has only waited for one.
+          const isUnanswered =
+            error?.code === status.DEADLINE_EXCEEDED && isConnectionFailure(error) && isConnected();
+          if (isUnanswered && !onlyReads(operation)) reject(changeTimeout(timeoutMs, error));
+          else if (error !== null) explain(error, to).then(reject, reject);
           else resolve(JSON.parse((response?.outputJson ?? Buffer.from('null')).toString('utf8')));
         });
       }),

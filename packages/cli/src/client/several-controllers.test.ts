@@ -42,6 +42,25 @@ t.test('admin-credentials.json outlives its controller, and a lost commit happen
     t.match(notes.at(-1), isCommitted ? 'Checking whether' : 'Sending it again');
   }
 
+  const { specChanges } = (await controllers.leader()).parts;
+  const never = () => new Promise(() => undefined);
+  Object.assign(specChanges, { apply: never, edit: never });
+  const impatient = connect(credentials, { timeoutMs: 3000 });
+  t.teardown(() => impatient.close());
+  await until('a connection', () => impatient.call('whoami.get', {}).then(Boolean, () => false));
+  await Promise.all([
+    t.rejects(impatient.call('spec.apply', { spec: 'services: {}' }), {
+      reason: 'change-timeout',
+      message: /within 3s. The change may have been committed/,
+      hint: /shoal revision ls/,
+    }),
+    t.rejects(
+      impatient.call('spec.edit', { edits: [] }),
+      { message: /^Deadline exceeded/ },
+      'a read commits nothing',
+    ),
+  ]);
+
   await first.stop();
   t.equal((await client.call('revision.list', {})).revisions.length, 2);
   const { operations } = await client.call('operations.list', {});
@@ -49,13 +68,23 @@ t.test('admin-credentials.json outlives its controller, and a lost commit happen
   t.same(
     repeated.map(({ name }) => name),
     [
+      'license.preview',
       'adoption.plan',
       'account.cli-login.get',
       'spec.edit',
       'spec.plan',
+      'spec.preview',
       'system-update.plan',
       'release.plan',
+      'release.plan-update',
     ],
     'no change is named like a read',
+  );
+  t.same(
+    operations.filter(
+      ({ name, http }) => http.startsWith('GET') && !onlyReads(name) && !/watch|follow/.test(name),
+    ),
+    [],
+    'and no read like a change',
   );
 });

@@ -26,6 +26,8 @@ export const apiReasons = {
   'leader-changed': 'unavailable',
   /** The leader failed during a change. Check whether it was made before you repeat it. */
   'change-outcome-unknown': 'unavailable',
+  /** The controller didn't answer a change in time, but may have committed it, or still do so. Check before you repeat it. */
+  'change-timeout': 'deadline_exceeded',
   /** An idempotency key must have 1 to 255 printable ASCII characters. */
   'idempotency-key-invalid': 'invalid_input',
   /** The [key](docs/reference/api.md#safe-retries) was used with another operation, input or rights. */
