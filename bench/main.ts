@@ -14,7 +14,7 @@ import { membersOf } from './gossip/options.js';
 import { gossipStress } from './gossip/stress.js';
 import { compareLogs, logSizes } from './logs/logs.js';
 import { operations } from './operations/operations.js';
-import { propagation, sizesOf } from './propagation/propagation.js';
+import { propagation, propagationParts, sizesOf } from './propagation/propagation.js';
 import { reconnect } from './propagation/reconnect.js';
 import { compareCalls } from './routing/calls.js';
 import { largePlans } from './routing/large-plans.js';
@@ -162,8 +162,9 @@ const benchmarks: Readonly<Record<string, Benchmark>> = {
   },
   propagation: {
     summary:
-      'a commit until all of 1,000 agents have acknowledged it, beside watches of etcd (2 minutes; --links N,N,... or --nodes N, --trials N commits, --seconds N idle)',
-    options: ['links', 'nodes', 'trials', 'seconds'],
+      'a commit until all of 1,000 agents have acknowledged it, beside watches of etcd; a change of one service beside 10 and 100 others (4 minutes; --links N,N,... or --nodes N, --trials N commits, --seconds N idle, --part all-nodes|one-service)',
+    options: ['links', 'nodes', 'trials', 'seconds', 'part'],
+    validate: (flags) => partsOf(flags, propagationParts),
     needs: (flags) => [program('etcd', 'etcd-server'), openFiles(Math.max(...sizesOf(flags)) + otherFiles)],
     run: propagation,
   },

@@ -1,4 +1,4 @@
-import { type ChildProcess, spawn } from 'node:child_process';
+import { type ChildProcess, execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { readFile, writeFile } from 'node:fs/promises';
@@ -6,11 +6,12 @@ import { createConnection } from 'node:net';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
+import { promisify } from 'node:util';
 import { builtinBlueprintsDir, parseAddress } from '@shoal/common';
 import { TestVendor } from '@shoal/common/testing';
 import type { ControllerClient } from '../../packages/cli/src/client/client.js';
 import { freePort } from '../shared/free-port.js';
-import { type ProcessSample, sampleProcess } from '../shared/processes.js';
+import { exactProcessorSeconds, type ProcessSample, sampleProcess } from '../shared/processes.js';
 
 const root = fileURLToPath(new URL('../../..', import.meta.url));
 const { connect } = (await import(
@@ -56,6 +57,7 @@ export class ControllerProcess {
   #child: ChildProcess;
   readonly #spawn: () => ChildProcess;
   readonly #credentials: Credentials;
+  readonly #credentialsFile: string;
   readonly #endpoints: number;
   readonly #metrics: { readonly url: string; readonly token: string };
   readonly client: ControllerClient;
@@ -67,6 +69,7 @@ export class ControllerProcess {
     spawn: () => ChildProcess;
     client: ControllerClient;
     credentials: Credentials;
+    credentialsFile: string;
     endpoints: number;
     metrics: { url: string; token: string };
   }) {
@@ -74,6 +77,7 @@ export class ControllerProcess {
     this.#spawn = parts.spawn;
     this.client = parts.client;
     this.#credentials = parts.credentials;
+    this.#credentialsFile = parts.credentialsFile;
     this.address = parts.credentials.server;
     this.#endpoints = parts.endpoints;
     this.#metrics = parts.metrics;
@@ -117,6 +121,7 @@ export class ControllerProcess {
         spawn: start,
         client,
         credentials,
+        credentialsFile: file,
         endpoints,
         metrics,
       });
@@ -129,6 +134,17 @@ export class ControllerProcess {
   /** Memory and processor time so far. */
   sample(): ProcessSample {
     return sampleProcess(this.#child.pid ?? 0);
+  }
+
+  /** Processor time so far, not rounded to clock ticks. */
+  exactCpuSeconds(): number {
+    return exactProcessorSeconds(this.#child.pid ?? 0);
+  }
+
+  /** Runs `shoal` against it. @throws Error if that fails */
+  async command(words: readonly string[]): Promise<void> {
+    const env = { ...process.env, SHOAL_CREDENTIALS: this.#credentialsFile };
+    await promisify(execFile)(process.execPath, [`${root}bin/shoal.js`, ...words], { env, timeout: 120_000 });
   }
 
   /** The highest resident memory so far, bytes (proc(5), VmHWM). */
