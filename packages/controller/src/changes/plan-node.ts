@@ -1,9 +1,9 @@
-import { canonicalJson, type FailureView, type PlanNode } from '@shoal/common';
+import { type FailureView, type PlanNode, serviceHash } from '@shoal/common';
 import type { CompiledManifest } from '../records/manifests/compiler.js';
 
 function servicesOf(manifest: CompiledManifest | undefined): Map<string, string> {
   const services = manifest?.manifest.services ?? [];
-  return new Map(services.map((service) => [service.name, canonicalJson(service)]));
+  return new Map(services.map((service) => [service.name, serviceHash(service)]));
 }
 
 /**

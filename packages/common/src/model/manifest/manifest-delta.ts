@@ -26,9 +26,15 @@ export const longestContent: number = 16 * 1024 * 1024;
 export function makeDelta(base: Buffer, target: Buffer): DeltaPart[] {
   const shared = Math.min(base.length, target.length);
   let prefix = 0;
+  while (prefix + stride <= shared && isStrideEqual(base, prefix, target, prefix)) prefix += stride;
   while (prefix < shared && base[prefix] === target[prefix]) prefix += 1;
   let suffix = 0;
   const rest = shared - prefix;
+  while (
+    suffix + stride <= rest &&
+    isStrideEqual(base, base.length - suffix - stride, target, target.length - suffix - stride)
+  )
+    suffix += stride;
   while (suffix < rest && base[base.length - 1 - suffix] === target[target.length - 1 - suffix]) suffix += 1;
   const writer = new DeltaWriter(target);
   writer.copy(0, 0, prefix);
@@ -39,6 +45,13 @@ export function makeDelta(base: Buffer, target: Buffer): DeltaPart[] {
   }
   writer.copy(targetEnd, baseEnd, suffix);
   return writer.end();
+}
+
+/** The unchanged services of a node can have megabytes, so they are compared natively, this many bytes at once. */
+const stride = 4096;
+
+function isStrideEqual(base: Buffer, from: number, target: Buffer, at: number): boolean {
+  return base.compare(target, at, at + stride, from, from + stride) === 0;
 }
 
 /** The maximum size of a delta when it is sent, in bytes. */

@@ -48,17 +48,15 @@ export interface ResolvedParams {
 
 /** The layers of a service, with overrides last: all of them, or those that apply to a node. */
 export function paramLayers(service: ServiceSpec, node?: NodePlace): ParamLayer[] {
+  const own = { path: ['params'], params: service.params ?? {} };
+  if (service.perSite === undefined && service.perNode === undefined) return [own];
   const overrides = (key: 'perSite' | 'perNode', only: string | undefined) => {
     const layers = service[key] ?? {};
     return (only === undefined ? Object.keys(layers) : [only])
       .filter((name) => Object.hasOwn(layers, name))
       .map((name) => ({ path: [key, name], params: layers[name] ?? {} }));
   };
-  return [
-    { path: ['params'], params: service.params ?? {} },
-    ...overrides('perSite', node?.site),
-    ...overrides('perNode', node?.name),
-  ];
+  return [own, ...overrides('perSite', node?.site), ...overrides('perNode', node?.name)];
 }
 
 /** The key by which a layer sets a parameter: its name or its former name. Undefined if it doesn't. */
@@ -102,7 +100,7 @@ export function resolveLayers(
   return { params, sourceOf, overrides: layers.slice(1).map(({ path }) => path) };
 }
 
-/** By the paths of their layers. */
+/** By the paths of their overrides. */
 const resolvedStacks = memoizeByService(() => new Map<string, ResolvedParams>());
 
 /** `resolveLayers` for layers of this service. Callers ask for each node and revision, and get the same object. */
@@ -111,7 +109,10 @@ function resolveStack(
   service: ServiceSpec,
   layers: readonly ParamLayer[],
 ): ResolvedParams {
-  const key = layers.map(({ path }) => path.join(' ')).join(' ');
+  const key = layers
+    .slice(1)
+    .map(({ path }) => path.join(' '))
+    .join(' ');
   return getOrAdd(resolvedStacks(blueprint, service), key, () => resolveLayers(blueprint, layers));
 }
 

@@ -1,5 +1,6 @@
 import { isMapping } from '../../base/config/is-mapping.js';
 import type { DocumentPath } from '../../base/config/yaml-document.js';
+import { memoizeByIdentities } from '../../base/memoize.js';
 import type { Blueprint } from '../blueprint/blueprint.js';
 import type { BlueprintSet } from '../blueprint/blueprint-set.js';
 import { parameterPlaces, type SchemaPlace, schemaPlaces } from '../blueprint/schema-places.js';
@@ -53,10 +54,10 @@ export function secretExposures(blueprint: Blueprint): string[] {
 }
 
 /** The references to secrets, and the plain texts that stand for one. */
-function secretPlaces(blueprint: Blueprint, params: Params): DocumentPath[] {
+const secretPlaces = memoizeByIdentities((blueprint: Blueprint, params: Params): DocumentPath[] => {
   const plain = plainSecrets(blueprint, params).filter(({ value }) => typeof value === 'string');
   return [...secretReferences(params), ...plain].map(({ path }) => path);
-}
+});
 
 /** A template can use a list or a mapping without ever printing the secret in it. */
 async function confirmed(exposures: readonly Exposure[], trace: SecretTrace): Promise<string[]> {
@@ -92,13 +93,19 @@ export function plainSecrets(blueprint: Blueprint, params: Params): PlainPlace[]
   });
 }
 
-function plainValues(service: string, { path, params }: ParamLayer, blueprint: Blueprint): string[] {
-  const nameOf = (place: DocumentPath): string => ['services', service, ...path, ...place].join('.');
-  const advice = 'but the spec contains it as plain text; use { secret: NAME }';
+/** The places with a plain secret, and the others that look like one. Each plan asks for those of all services. */
+const plainPlaces = memoizeByIdentities((blueprint: Blueprint, params: Params) => {
   const known = plainSecrets(blueprint, params).map((place) => place.path);
   const guessed = plainCredentials(blueprint, params).filter(
     (place) => !known.some((above) => above.every((key, at) => key === place[at])),
   );
+  return { known, guessed };
+});
+
+function plainValues(service: string, { path, params }: ParamLayer, blueprint: Blueprint): string[] {
+  const nameOf = (place: DocumentPath): string => ['services', service, ...path, ...place].join('.');
+  const advice = 'but the spec contains it as plain text; use { secret: NAME }';
+  const { known, guessed } = plainPlaces(blueprint, params);
   return [
     ...known.map((place) => `${nameOf(place)} is a secret, ${advice} (shoal secret set NAME)`),
     ...guessed.map((place) => {

@@ -24,7 +24,8 @@ export function* secretReferences(value: unknown, path: DocumentPath = []): Gene
   else if (Array.isArray(value)) {
     for (const [index, item] of value.entries()) yield* secretReferences(item, [...path, index]);
   } else if (typeof value === 'object' && value !== null) {
-    for (const [key, member] of Object.entries(value)) yield* secretReferences(member, [...path, key]);
+    for (const [key, member] of Object.entries(value))
+      if (typeof member === 'object') yield* secretReferences(member, [...path, key]);
   }
 }
 

@@ -32,6 +32,7 @@ import { parameterMistakes } from '../references/parameters.js';
 import { secretReferences } from '../secrets/references.js';
 import { signingKeyFindings } from '../signing-keys/check-signing-keys.js';
 import { extendsMistake } from '../spec/extends.js';
+import { memoizeByService } from '../spec/intern-services.js';
 import { rolloutSections } from '../spec/rollout-settings.js';
 import { needsCycle } from '../spec/service-order.js';
 import type { CreateSpec, ServiceSpec, Spec } from '../spec/spec.js';
@@ -132,7 +133,11 @@ export function checkSpec(
     checkCount(service, blueprint, ['services', name], hasController, report);
     if (service.count === undefined) checkPeers(service, blueprint, ['services', name, 'nodes'], report);
     checkVoters(service, blueprint, ['services', name], report);
-    checkParams(service, blueprint, ['services', name], stored, report, present.isStored);
+    const [verdict, problemsBefore] = [verdictOnParams(blueprint, service), problems.length];
+    if (!verdict.isValid)
+      checkParams(service, blueprint, ['services', name], stored, report, present.isStored);
+    // A stored revision is checked less strictly.
+    if (!present.isStored) verdict.isValid = problems.length === problemsBefore;
     checkSecrets(service, ['services', name], context, report);
     const sources = service.logs === undefined ? [] : logSourcesOf(name, spec, blueprints);
     checkLogs(
@@ -300,6 +305,9 @@ function meantReference(schema: JsonSchema | undefined, value: unknown, stored: 
   const kind = kinds.find((one) => stored[one].includes(value));
   return kind === undefined ? '' : `; to use the stored ${kind}, write { ${kind}: ${value} }`;
 }
+
+/** Whether parameters are valid depends on nothing else, so those of an unchanged service aren't checked again. */
+const verdictOnParams = memoizeByService(() => ({ isValid: false }));
 
 function checkParams(
   service: ServiceSpec,

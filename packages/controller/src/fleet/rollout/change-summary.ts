@@ -23,19 +23,20 @@ function servicesOf(compiled: Compiled): readonly ManifestService[] {
 }
 
 /**
- * Services that differ between two revisions on some node. `pairs`: each node's manifest before and after.
+ * Services that differ between two revisions on some node. `pairs`: each node's manifest before and after. `only`:
+ * the services to compare. Default: all.
  */
 export function touchedServices(
   pairs: Iterable<readonly [before: Compiled, after: Compiled]>,
-  isOwn: (service: string) => boolean = () => true,
+  only?: readonly string[],
 ): ReadonlySet<string> {
   const touched = new Set<string>();
   // Thousands of nodes have the same two lists of services.
   const compare = memoizeByIdentities(
     (before: readonly ManifestService[], after: readonly ManifestService[]) => {
       const [old, next] = [entriesByName(before), entriesByName(after)];
-      for (const { name } of [...before, ...after])
-        if (serviceHash(old.get(name)) !== serviceHash(next.get(name)) && isOwn(name)) touched.add(name);
+      for (const name of only ?? [...old.keys(), ...next.keys()])
+        if (serviceHash(old.get(name)) !== serviceHash(next.get(name))) touched.add(name);
       return true;
     },
   );
@@ -70,7 +71,7 @@ export function summarizeChange(options: {
   const touched = (): ReadonlySet<string> => {
     known ??= touchedServices(
       places.map((place) => [manifests.at(place, from), manifests.at(place, revision)] as const),
-      isOwn,
+      services,
     );
     return known;
   };

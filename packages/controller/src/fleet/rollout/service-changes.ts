@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { Spec } from '@shoal/common';
-import { dependenciesOf, type ShoalError, serviceHash } from '@shoal/common';
+import { dependenciesOf, groupBy, type ShoalError, serviceHash } from '@shoal/common';
 import { settingsOf, settingsUnit } from '../../records/manifests/cluster-settings.js';
 import type { CompiledManifest } from '../../records/manifests/compiler.js';
 import type { Manifests, NodePlace, RevisionContent } from '../../records/manifests/manifests.js';
@@ -187,26 +187,28 @@ export class ServiceChanges {
     next: Version,
   ): Promise<string[]> {
     const found: string[] = [];
-    for (const revision of new Set(names.map(revisionOf))) {
-      const differing = await this.#differing(revision, next);
-      found.push(...names.filter((name) => revisionOf(name) === revision && differing.has(name)));
+    // In a long queue, each service has its own revision.
+    for (const [revision, own] of groupBy(names, revisionOf)) {
+      const differing = await this.#differing(revision, next, own);
+      found.push(...own.filter((name) => differing.has(name)));
     }
     return found;
   }
 
-  async #differing(revision: number, next: Version): Promise<ReadonlySet<string>> {
+  /** `only`: the services to compare. Default: all. */
+  async #differing(revision: number, next: Version, only?: readonly string[]): Promise<ReadonlySet<string>> {
     const old = await this.#version(revision);
     const touched = touchedServices(
       this.#deps.nodes.places().map((place) => [old.at(place), next.at(place)]),
+      only,
     );
     // Nodes that join later may get something else.
     const definition = ({ spec }: Version, name: string) => ({
       ...(name === settingsUnit ? settingsOf(spec) : entryOf(spec?.services, name)),
       rollout: undefined,
     });
-    const edited = [...Object.keys({ ...old.spec?.services, ...next.spec?.services }), settingsUnit].filter(
-      (name) => !isDeepStrictEqual(definition(old, name), definition(next, name)),
-    );
+    const names = only ?? [...Object.keys({ ...old.spec?.services, ...next.spec?.services }), settingsUnit];
+    const edited = names.filter((name) => !isDeepStrictEqual(definition(old, name), definition(next, name)));
     return new Set([...touched, ...edited]);
   }
 

@@ -136,10 +136,10 @@ export class Watcher {
     if (known !== undefined) return known;
     const old = await this.#topology(from);
     const topology = new Topology(await manifests.content(revision), old?.content);
-    const changed = touchedServices(
+    const touched = touchedServices(
       nodes.places().map((place) => [manifests.at(place, from), manifests.at(place, revision)] as const),
-      (name) => state.services.includes(name),
     );
+    const changed = new Set([...touched].filter((name) => state.services.includes(name)));
     const rehearsals = await this.#rehearsals(old, topology, changed);
     if (now() - this.#undoneAt > taintedMs) this.#goodUntil = new Map();
     const own = { questions: this.#questions, old, topology, goodUntil: new Map(this.#goodUntil) };

@@ -33,7 +33,7 @@ function diffValues(before: unknown, after: unknown, path: DocumentPath): SpecCh
   const where = formatPath(path);
   if (before === undefined) return after === undefined ? [] : [{ kind: 'added', path: where, after }];
   if (after === undefined) return [{ kind: 'removed', path: where, before }];
-  if (canonicalJson(before) === canonicalJson(after)) return [];
+  if (before === after || canonicalJson(before) === canonicalJson(after)) return [];
   const byEntry =
     isListOfMappings(before) && isListOfMappings(after) ? diffLists(before, after, path) : undefined;
   return byEntry ?? [{ kind: 'changed', path: where, before, after }];
