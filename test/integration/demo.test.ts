@@ -211,7 +211,7 @@ test('a demo with the service on this machine: start, stop and start again', asy
       t.equal((await api.request('GET', `${base}/${path}`)).status, 200, path);
     for (const path of ['tasks', 'services/web/task-runs', 'settings/alerts', 'git', 'secret-recipient'])
       t.equal((await api.request('GET', `${base}/${path}`)).status, 200, path);
-    for (const path of ['blueprint-updates', 'safer-defaults'])
+    for (const path of ['blueprint-updates', 'safer-defaults', 'nodes/node-3/drain'])
       t.equal((await api.request('GET', `${base}/${path}`)).status, 200, path);
     // The demo has no place for backups, no Git source, and no staged packages.
     const refused = {

@@ -65,8 +65,13 @@ for (const [state, release] of Object.entries(states)) {
         );
         t.hasStrict(JSON.parse(now), answer, path);
       }
+      // A node's revision number also depended on the rollouts of services that it doesn't have.
       for (const { name, desired, running } of connected.nodes)
-        t.hasStrict(await get(`/nodes/${name}`), { desired, running }, `the hashes of ${name}`);
+        t.hasStrict(
+          await get(`/nodes/${name}`),
+          { desired: { hash: desired.hash }, running: { hash: running.hash } },
+          `the hashes of ${name}`,
+        );
       const { uploads } = answers['/uploads'];
       t.ok(uploads.length >= 2);
       for (const upload of uploads)
