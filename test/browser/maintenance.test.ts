@@ -79,6 +79,6 @@ test('hosts show their updates; an update is started and stopped', {
   await button(page, 'Stop after the current hosts').click();
   await page.getByText('<b>No space left on device</b>').waitFor();
   await checkLooks(t, page, 'maintenance');
-  t.same(requests, ['all=false&allowDowntime=false&reboot=never', 'now=false']);
+  t.same(requests, ['all=false&allowDowntime=false&reboot=never', `id=${planned.id}&now=false`]);
   t.same(problems, []);
 });

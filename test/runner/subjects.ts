@@ -526,7 +526,7 @@ export const subjects: readonly Subject[] = [
   ),
   subject(
     [common('model/disruption/'), controller('upkeep/maintenance/'), agent('upkeep/maintenance/')],
-    [lab('operate/operate-disruptions.')],
+    [lab('operate/operate-disruptions. apps/apps-stop.')],
   ),
   subject([controller('changes/ fleet/rollout/'), agent('converge/attempt/')], [lab('teams/')]),
   subject(

@@ -7,7 +7,7 @@ import { isLost, writeMirrored } from './host/mirrored-file.js';
 import { recoverFiles } from './recover-files.js';
 import { isRemovedWithToken } from './trust/enroll/removed-mark.js';
 import { SecretStore } from './trust/secrets/secret-store.js';
-import { TaskRecord } from './upkeep/maintenance/task-record.js';
+import { TaskRecords } from './upkeep/maintenance/task-record.js';
 
 // test/integration/outage-state.test.ts damages the files of a running node. These are the other files and cases.
 
@@ -71,6 +71,6 @@ t.test('the state of a later version is not taken for damage', async (t) => {
 t.test('lost records neither repeat a maintenance task, nor bring a removed node back', async (t) => {
   const dataDir = t.testdir({ 'task.json': '', 'removed.json': '' });
   t.match(await recover(dataDir), [/had no usable copy/, /had no usable copy/]);
-  await t.rejects(TaskRecord.open(dataDir, 'reboot', false), /can't continue/);
+  await t.rejects(new TaskRecords(dataDir, () => true).open('reboot', false), /can't continue/);
   t.ok(await isRemovedWithToken(dataDir, 'its old token'));
 });

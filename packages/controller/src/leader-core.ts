@@ -201,7 +201,7 @@ export async function openCore(deps: CoreDeps, stops: ShutdownStack): Promise<Co
     events,
     queue,
     limit: apply.parallelRollouts,
-    checkStart: (state) => maintenance.checkRollout(state),
+    waitsForMaintenance: (state) => maintenance.holdsUp(state),
     logger,
   });
   const moves = new NodeMoves({ ...deps, nodes, growth, license, manifests, targets, rollouts });
@@ -220,7 +220,6 @@ export async function openCore(deps: CoreDeps, stops: ShutdownStack): Promise<Co
     nodes,
     drains,
     rollouts,
-    manifests,
     queue,
     strictness,
     askBalancers: (service, period) => watcher.atBalancers(rollouts.versions.lastSuccess, service, period),
@@ -262,7 +261,7 @@ export async function openCore(deps: CoreDeps, stops: ShutdownStack): Promise<Co
     logger,
     clocks: () => readClocks(now),
   });
-  // Rollouts may be waiting for the end of a run.
+  // Rollouts may be waiting for a node of a run.
   maintenance.onEvent(() => driver.wake());
   const scopes = new Scopes({ manifests, nodes, targets, rollouts, vault, certificateStore });
   const library = new BlueprintLibrary({

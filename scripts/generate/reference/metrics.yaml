@@ -217,7 +217,7 @@
     shoal_certificate_expires_seconds{certificate}: When a [certificate](docs/guides/https.md) expires. If each node has its own from the cluster's CA, this is the earliest expiry.
     shoal_certificate_renews{certificate}: 1 while the certificate's automatic renewal is on schedule.
     shoal_nodes_outdated{needs}: Hosts that need `security-updates` or a `reboot`.
-    shoal_maintenance{status}: 1 if the newest system update or upgrade is `in-progress`, or has `failed`.
+    shoal_maintenance{status}: 1 if a system update, an upgrade or a restart is `in-progress`, or has `failed` and none was started since.
     shoal_rollouts{status}: The newest 100 rollouts by [status](docs/reference/rollouts.md#states).
     shoal_offers_total{kind}, shoal_offer_bytes_total{kind}: The number and the size of the manifests (descriptions of what a node should run) sent to nodes. `kind` is `full`, or `delta` for only the changes.
     shoal_event_loop_utilization_ratio: Share of the last ten seconds in which the controller's main thread was busy.

@@ -105,7 +105,7 @@ Services:
   instances-waiting:
     shows: ["instances can't move"]
     means: >-
-      Shoal wants to move instances of a service with a `count` to other nodes. A rollout or maintenance is in the way, or
+      Shoal wants to move instances of a service with a `count` to other nodes. A rollout is in the way, or
       the last attempt failed.
     remedy: Run `shoal rollout show`, and finish, retry or abort that rollout. Shoal then moves the instances by itself.
   service-missing:
@@ -574,11 +574,11 @@ Updates:
       an interruption is acceptable.
   maintenance-in-progress:
     shows: ["… in progress|: …. |Show details|: |shoal maintenance show"]
-    means: A system update, an upgrade or a restart is going from node to node. You can't apply a spec until it ends.
+    means: A system update, an upgrade or a restart is going from node to node, or waits for its turn.
     remedy: Follow it with `shoal maintenance show`, or stop it with `shoal maintenance abort`.
   maintenance-failed:
     shows: ["… failed|: …. |Show details|: |shoal maintenance show"]
-    means: The last system update, upgrade or restart failed. The notice stays until the next one, or for a week.
+    means: A system update, an upgrade or a restart failed. The notice stays until the next one starts, or for a week.
     remedy: Find the node and its error with `shoal maintenance show`. Fix the cause, and repeat the command.
     rules: [ShoalMaintenanceFailed]
   upgrade-in-progress:

@@ -161,7 +161,7 @@ export class Connection {
       gossipKeys: (keys) => this.#keyChanges.take(keys),
       liveTraffic: ({ everyMs, forMs }) => telemetry.live(everyMs, forMs),
       minSampleInterval: (ms) => telemetry.setMinSampleInterval(ms),
-      task: (task) => this.#maintenance.tasks.receive(task, identity.enrolled),
+      tasks: (tasks) => this.#maintenance.tasks.receive(tasks, identity.enrolled),
       checkUpdates: (request) => void this.#maintenance.updates?.check(request),
       seeds: (seeds) => {
         membership.addSeeds(seeds);

@@ -1,3 +1,4 @@
+import type { MaintenanceRunView } from '@shoal/common';
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import { call } from '../data/api/operations.js';
@@ -14,16 +15,15 @@ import { Page } from '../ui/page.js';
 
 const pollMs = 2000;
 
-/** The hosts' versions and pending updates, and the newest system update or upgrade. */
+/** The hosts' versions and pending updates, and the current system updates, upgrades and restarts. */
 export function MaintenancePage({ user }: PageProps): JSX.Element {
   const [requests, setRequests] = useState(0);
   const { data, error } = usePoll((signal) => call('maintenance.get', {}, signal), pollMs, [requests]);
-  const run = data?.run ?? null;
+  const runs = [data?.run ?? [], data?.others ?? []].flat().sort((a, b) => b.id - a.id);
   const nodes = useStore(cluster, (state) => state.nodes);
   const isOnEtcd = useStore(cluster, (state) => state.status?.controllers !== undefined);
-  const isRunInScope =
-    user.scope === undefined ||
-    (run !== null && run.kind !== 'upgrade' && run.nodes.every(({ node }) => nodes.has(node)));
+  const isInScope = (run: MaintenanceRunView) =>
+    user.scope === undefined || (run.kind !== 'upgrade' && run.nodes.every(({ node }) => nodes.has(node)));
   const controls = {
     mayChange: may(user.role, 'operator') && user.scope?.services === undefined,
     onChange: () => setRequests((count) => count + 1),
@@ -31,9 +31,14 @@ export function MaintenancePage({ user }: PageProps): JSX.Element {
   return (
     <Page title="Maintenance">
       {error !== undefined && <ErrorNotice error={error} />}
-      {run !== null && <RunPanel run={run} {...controls} mayChange={controls.mayChange && isRunInScope} />}
+      {runs.map((run) => (
+        <RunPanel key={run.id} run={run} {...controls} mayChange={controls.mayChange && isInScope(run)} />
+      ))}
       <UpgradePanel isOnEtcd={isOnEtcd} isAdmin={may(user.role, 'admin')} />
-      <HostUpdates isBusy={run?.endedAt === null} {...controls} />
+      <HostUpdates
+        isBusy={runs.some(({ kind, endedAt }) => kind !== 'service' && endedAt === null)}
+        {...controls}
+      />
     </Page>
   );
 }

@@ -136,7 +136,7 @@ export async function readOutline(store: Store): Promise<Snapshot> {
   const { latest, open = [] } = snapshot.head;
   await add(snapshot, store, [...revisionKeys(latest), ...open.map(keys.rollout)]);
   // A backup from the middle of a system update must not reboot hosts again after that update has ended.
-  for (const entry of await store.list(keys.maintenanceRuns, { limit: 1, reverse: true })) {
+  for (const entry of await store.list(keys.maintenanceRuns)) {
     const stored = decodeJson<{ run: { endedAt: number | null } }>(entry);
     if (stored.run.endedAt === null) snapshot.set(entry.key, stored);
   }

@@ -118,7 +118,7 @@ t.test('a rollout that needs only outdated agents says so, and lets their upgrad
     await finish('check');
     await until('the manifest', () => bodyOf(agent) === 'two');
   }
-  await until('the end of the run', () => parts.maintenance.view()?.status === 'succeeded');
+  await until('the end of the run', async () => (await parts.maintenance.get())?.status === 'succeeded');
   await until('both nodes', async () =>
     (await rollout(2)).nodes.every(({ status }) => status === 'succeeded'),
   );

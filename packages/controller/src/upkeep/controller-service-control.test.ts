@@ -78,7 +78,7 @@ t.test('a restart reaches the nodes that a rolled-back revision would have left'
   );
   const restart = async (more = {}) => {
     const { nodes } = await parts.serviceControl.control({ name: 'web', command: 'restart', ...more }, admin);
-    await until('its end', () => parts.maintenance.view()?.endedAt !== null);
+    await until('its end', async () => (await parts.maintenance.get())?.endedAt !== null);
     return nodes.map(({ node }) => node).sort();
   };
   t.same(await restart(), ['a', 'b']);

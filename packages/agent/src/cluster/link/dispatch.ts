@@ -32,8 +32,8 @@ export interface DispatchDeps {
   liveTraffic?(request: LiveTraffic__Output): void;
   /** The shortest interval of samples that the controller wants, milliseconds; 0: any. Default: ignored. */
   minSampleInterval?(ms: number): void;
-  /** The maintenance that this node should do; null: none. Default: ignored. */
-  task?(task: SignedDocument__Output | null): void;
+  /** The maintenance that this node should do. Default: ignored. */
+  tasks?(tasks: readonly SignedDocument__Output[]): void;
   /** The controller asks to look for system updates. Default: ignored. */
   checkUpdates?(request: number): void;
   /** The nodes for /etc/hosts. Default: ignored. */
@@ -95,7 +95,7 @@ function receiveDesiredState(
 ): void {
   const { converger, logger } = deps;
   if (message.drain) void converger.drain(message.drain.services);
-  if (message.taskOrder) deps.task?.(message.taskOrder.task);
+  if (message.taskOrder) deps.tasks?.([message.taskOrder.task ?? [], message.taskOrder.others].flat());
   if (message.checkUpdates > 0) deps.checkUpdates?.(message.checkUpdates);
   try {
     if (message.supply) converger.supply(openSupply(message.supply, link.identity));

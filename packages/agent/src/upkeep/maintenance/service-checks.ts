@@ -49,11 +49,13 @@ export class ServiceChecks {
     this.#deps = deps;
   }
 
-  /** The recent traffic. */
-  baseline(): Baseline {
+  /** The recent traffic of the services that the task is about. Other tasks may be changing the rest. */
+  baseline({ params }: Pick<Waiting, 'params'> = {}): Baseline {
     const { converger, traffic, clock } = this.#deps;
     const now = clock.now();
-    const { services } = converger.inForce();
+    const services = converger
+      .inForce()
+      .services.filter(({ name }) => name === (params?.['service'] ?? name));
     return Object.fromEntries(services.map(({ name }) => [name, traffic.window(name, now - beforeMs, now)]));
   }
 
@@ -161,8 +163,6 @@ export class ServiceChecks {
     const outerWaits = concerned.map(({ drain }) => drain?.outerMs ?? 0);
     const rules = gateRules(gate, true);
     const leastMs = rules.observeMs + (wasDrained ? Math.max(usualDrain.settleMs, ...outerWaits) : 0);
-    const isLeftOut = (name: string) =>
-      task.params?.['service'] !== undefined && !concerned.some((one) => one.name === name);
     if (task.params?.['service'] !== undefined && concerned.length === 0) return Promise.resolve('');
     for (const [name, usual] of Object.entries(before)) if (usual) traffic.expectRoutes?.(name, usual);
     task.progress('watching health and traffic');
@@ -170,7 +170,7 @@ export class ServiceChecks {
       const now = clock.now();
       const results = Object.entries(before).flatMap(([name, usual]) => {
         const after = traffic.window(name, now - ms, now);
-        if (after === undefined || rules.observeMs === 0 || isLeftOut(name)) return [];
+        if (after === undefined || rules.observeMs === 0) return [];
         const judgment = judge(usual, { ...after, ms }, rules);
         if (judgment.verdict === 'fail')
           throw new StepError(`${name}: ${failureText(judgment.failure, 'maintenance')}`);

@@ -1,4 +1,4 @@
-import { readIfExists } from '@shoal/common';
+import { readIfExists, SerialQueue } from '@shoal/common';
 import { dataFile } from '../../host/data-files.js';
 import { isLost, writeMirrored } from '../../host/mirrored-file.js';
 import type { Baseline } from './service-checks.js';
@@ -13,35 +13,56 @@ interface Progress {
   readonly hasBegun?: boolean;
 }
 
-/** The progress of the latest task, kept on disk so that it survives restarts and reboots. */
-export class TaskRecord {
-  readonly #file: string;
-  #progress: Progress;
+/** An upgrade runs alone, so the agent of another release finds its record at the top. */
+type Stored = Progress & { readonly others?: readonly Progress[] };
 
-  private constructor(file: string, progress: Progress) {
-    this.#file = file;
-    this.#progress = progress;
-  }
-
-  /** Continues the task's record, or starts a new one. `isNew`: nothing has to be known of it yet. */
-  static async open(dataDir: string, id: string, isNew: boolean): Promise<TaskRecord> {
-    const file = dataFile(dataDir, 'task');
-    let stored: Progress | null = null;
-    try {
-      stored = JSON.parse(isLost(file) ? '' : ((await readIfExists(file)) ?? 'null'));
-    } catch (cause) {
-      if (!isNew) throw new Error(`${file} can't be read, so the task can't continue`, { cause });
-    }
-    return new TaskRecord(file, stored?.id === id ? stored : { id, values: {} });
-  }
-
-  get current(): Progress {
-    return this.#progress;
-  }
-
+/** The record of one task. */
+export interface TaskRecord {
+  readonly current: Progress;
   /** Resolves when the change is on disk. */
-  async save(change: Partial<Progress>): Promise<void> {
-    this.#progress = { ...this.#progress, ...change };
-    await writeMirrored(this.#file, this.#progress);
+  save(change: Partial<Progress>): Promise<void>;
+}
+
+/** The progress of the node's tasks, kept in one file so that it survives restarts and reboots. */
+export class TaskRecords {
+  readonly #file: string;
+  readonly #isCurrent: (id: string) => boolean;
+  readonly #queue = new SerialQueue();
+
+  /** `isCurrent`: the node still has this task. The records of others are dropped with the next write. */
+  constructor(dataDir: string, isCurrent: (id: string) => boolean) {
+    this.#file = dataFile(dataDir, 'task');
+    this.#isCurrent = isCurrent;
+  }
+
+  /** Continues a task's record, or starts a new one. `isNew`: nothing has to be known of it yet. */
+  async open(id: string, isNew: boolean): Promise<TaskRecord> {
+    const stored = await this.#queue
+      .run(() => this.#read())
+      .catch((cause: unknown) => {
+        if (isNew) return [];
+        throw new Error(`${this.#file} can't be read, so the task can't continue`, { cause });
+      });
+    const record = {
+      current: stored.find((one) => one.id === id) ?? { id, values: {} },
+      save: (change: Partial<Progress>): Promise<void> => {
+        record.current = { ...record.current, ...change };
+        return this.#queue.run(() => this.#write(record.current));
+      },
+    };
+    return record;
+  }
+
+  async #read(): Promise<Progress[]> {
+    const text = isLost(this.#file) ? '' : await readIfExists(this.#file);
+    if (text === undefined) return [];
+    const { others = [], ...latest }: Stored = JSON.parse(text);
+    return [latest, ...others];
+  }
+
+  async #write(progress: Progress): Promise<void> {
+    const stored = await this.#read().catch(() => []);
+    const others = stored.filter(({ id }) => id !== progress.id && this.#isCurrent(id));
+    await writeMirrored(this.#file, { ...progress, others } satisfies Stored);
   }
 }

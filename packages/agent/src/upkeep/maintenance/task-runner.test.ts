@@ -29,6 +29,9 @@ const task: HostTask = {
   gate: {},
 };
 
+const signed = (change: Partial<HostTask>, pem = key.privateKeyPem) =>
+  signDocument({ ...task, ...change }, pem) as SignedDocument__Output;
+
 /** An agent with one service, in virtual time. */
 function agent(dataDir: string, work: TaskHandler['work'], handOver?: readonly string[], peers = ['a']) {
   const manifest = { services: [{ name: 'web', quorum: 'majority', peers }] } as unknown as Manifest;
@@ -61,7 +64,7 @@ function agent(dataDir: string, work: TaskHandler['work'], handOver?: readonly s
     changed: () => undefined,
   });
   const send = (change: Partial<HostTask> = {}, pem = key.privateKeyPem) =>
-    runner.receive(signDocument({ ...task, ...change }, pem) as SignedDocument__Output, recipient);
+    runner.receive([signed(change, pem)], recipient);
   const finish = async (change: Partial<HostTask> = {}) => {
     send(change);
     await until('the stage ends', () => runner.report().state !== 'running');
@@ -93,6 +96,34 @@ t.test('a task continues after a reboot, and is compared with the traffic before
     message: /^web: 50 %.*0 % of 100 before/,
   });
   t.match(await second.finish({ id: '2' }), { message: 'new' });
+});
+
+t.test('tasks run side by side, are withdrawn one by one, and each keeps its record', async (t) => {
+  const dataDir = t.testdir();
+  const signals = new Map<string, AbortSignal>();
+  const first = agent(dataDir, async ({ id, save, signal }) => {
+    await save({ own: `saved by ${id}` });
+    t.notOk(signals.has(id), `${id} starts once`);
+    signals.set(id, signal);
+    return new Promise(() => undefined);
+  });
+  const order = (...ids: string[]) => ids.map((id) => signed({ id, silence: 'none' }));
+  first.runner.receive(order('1', '2', '3'), recipient);
+  await until('all three work', () => signals.size === 3);
+  first.runner.receive(order('2', '3'), recipient);
+  t.same(
+    [...signals].flatMap(([id, { aborted }]) => (aborted ? id : [])),
+    ['1'],
+  );
+  first.runner.stop();
+
+  const { runner } = agent(dataDir, async ({ saved }) => saved('own') ?? 'new');
+  runner.receive(order('2', '3'), recipient);
+  await until(
+    'both end',
+    () => runner.report().state === 'done' && runner.report().others?.[0]?.state === 'done',
+  );
+  t.match(runner.report(), { id: '2', message: 'saved by 2', others: [{ id: '3', message: 'saved by 3' }] });
 });
 
 t.test('a host whose requests continue is only changed if downtime is allowed, and only once', async (t) => {
@@ -135,7 +166,7 @@ t.test('withdrawn tasks, and those for another node or with another signature, c
   const worked: string[] = [];
   const { runner, send, finish } = agent(t.testdir(), async ({ id }) => String(worked.push(id)));
   send();
-  runner.receive(null, recipient);
+  runner.receive([], recipient);
   send({ node: 'b' });
   send({}, createSigningKey().privateKeyPem);
   t.same(runner.report(), { kinds: ['test'] });

@@ -9,7 +9,7 @@ import { StepError } from '../../host/step-error.js';
 import type { NodeIdentity } from '../../trust/enroll/stored-identity.js';
 import type { ServiceChecks } from './service-checks.js';
 import type { TaskContext, TaskHandler } from './task-handler.js';
-import { TaskRecord } from './task-record.js';
+import { type TaskRecord, TaskRecords } from './task-record.js';
 
 /** How much output is reported, and how often at most. */
 const keptLines = 20;
@@ -47,45 +47,57 @@ interface Current {
 }
 
 /**
- * Runs the stage of a task that the controller asks for. The controller asks again on each connection, which
- * continues the task after a restart or reboot.
+ * Runs the stages of the tasks that the controller asks for, side by side. The controller asks again on each connection,
+ * which continues a task after a restart or reboot.
  */
 export class TaskRunner {
   readonly #options: TaskRunnerOptions;
-  #current: Current | undefined;
+  readonly #records: TaskRecords;
+  #current: readonly Current[] = [];
   #outputTimer: NodeJS.Timeout | undefined;
 
   constructor(options: TaskRunnerOptions) {
     this.#options = options;
+    this.#records = new TaskRecords(options.dataDir, (id) =>
+      this.#current.some(({ task }) => task.id === id),
+    );
   }
 
   report(): NonNullable<NodeReport['tasks']> {
     const kinds = Object.keys(this.#options.handlers);
-    if (this.#current === undefined) return { kinds };
-    const { task, outcome, lines } = this.#current;
-    return { kinds, id: task.id, stage: task.stage, ...outcome, output: lines.join('\n') };
+    const [first, ...others] = this.#current.map(({ task: { id, stage }, outcome, lines }) => ({
+      id,
+      stage,
+      ...outcome,
+      output: lines.join('\n'),
+    }));
+    return first === undefined ? { kinds } : { kinds, ...first, others };
   }
 
-  /** Replaces the current task; null: there is none. Tasks that aren't signed for this node are ignored. */
-  receive(signed: SignedDocument__Output | null, recipient: Recipient): void {
-    const task = signed === null ? undefined : this.#verify(signed, recipient);
-    if (signed !== null && task === undefined) return;
-    const present = this.#current?.task;
-    if (task?.id === present?.id && task?.stage === present?.stage) return;
-    this.stop();
-    this.#current = task && {
-      task,
-      abort: new AbortController(),
-      lines: [],
-      outcome: { state: 'running', message: '' },
-    };
-    if (this.#current !== undefined) void this.#run(this.#current);
-    this.#options.changed();
+  /** Replaces the current tasks. An order with a task that isn't signed for this node is ignored. */
+  receive(order: readonly SignedDocument__Output[], recipient: Recipient): void {
+    const tasks = order.flatMap((signed) => this.#verify(signed, recipient) ?? []);
+    if (tasks.length < order.length) return;
+    const before = this.#current;
+    this.#current = tasks.map(
+      (task) =>
+        before.find((one) => one.task.id === task.id && one.task.stage === task.stage) ?? {
+          task,
+          abort: new AbortController(),
+          lines: [],
+          outcome: { state: 'running', message: '' },
+        },
+    );
+    const withdrawn = before.filter((one) => !this.#current.includes(one));
+    const added = this.#current.filter((one) => !before.includes(one));
+    for (const { abort } of withdrawn) abort.abort();
+    for (const one of added) void this.#run(one);
+    if (withdrawn.length + added.length > 0) this.#options.changed();
   }
 
-  /** Doesn't wait for the handler, which may be what restarts this agent. */
+  /** Doesn't wait for the handlers, because one of them may be what restarts this agent. */
   stop(): void {
-    this.#current?.abort.abort();
+    for (const { abort } of this.#current) abort.abort();
     clearTimeout(this.#outputTimer);
     this.#outputTimer = undefined;
   }
@@ -115,18 +127,18 @@ export class TaskRunner {
   }
 
   async #stage(current: Current): Promise<Outcome> {
-    const { dataDir, handlers, checks } = this.#options;
+    const { handlers, checks } = this.#options;
     const { id, stage, silence, gate, handler: kind } = current.task;
     const handler = handlers[kind];
     if (handler === undefined) throw new StepError(`this agent can't do a task of kind ${kind}`);
-    const record = await TaskRecord.open(dataDir, id, stage === 'prepare');
+    const record = await this.#records.open(id, stage === 'prepare');
     const context = this.#context(current, record);
     context.signal.throwIfAborted();
     if (stage === 'prepare') {
       const result = await handler.prepare(context);
       if (result !== undefined) return { state: 'unchanged', message: result.unchanged };
       context.signal.throwIfAborted();
-      await record.save({ baseline: checks.baseline() });
+      await record.save({ baseline: checks.baseline(context) });
       return { state: 'done', message: '' };
     }
     if (stage === 'check') {

@@ -6,15 +6,20 @@ import { maintenanceText } from '../../terminal/output/maintenance.js';
 
 async function show(context: CommandContext, flags: { run?: number; follow?: boolean }): Promise<void> {
   await context.withClient(async (client) => {
-    const { run } = await client.call('maintenance.get', flags.run === undefined ? {} : { id: flags.run });
+    const { run, others = [] } = await client.call(
+      'maintenance.get',
+      flags.run === undefined ? {} : { id: flags.run },
+    );
     if (run === null) context.show(run, () => 'There has been no system update, upgrade or restart yet.\n');
     else if (flags.follow === true) await followMaintenance(context, client, run);
-    else context.show(run, () => maintenanceText(run, context.paint));
+    else
+      context.show(run, () => [run, ...others].map((one) => maintenanceText(one, context.paint)).join('\n'));
   });
 }
 
-async function abort(context: CommandContext, { now = false }: { now?: boolean }): Promise<void> {
-  const run = await context.withClient((client) => client.call('maintenance.abort', { now }));
+async function abort(context: CommandContext, flags: { run?: number; now?: boolean }): Promise<void> {
+  const input = { now: flags.now ?? false, ...(flags.run !== undefined && { id: flags.run }) };
+  const run = await context.withClient((client) => client.call('maintenance.abort', input));
   context.show(run, () => maintenanceText(run, context.paint));
 }
 
@@ -26,12 +31,20 @@ export function addMaintenanceCommands(program: Command): void {
   group
     .command('show')
     .description('Show the progress or result on each node')
-    .option('--run <number>', 'Show this run (default: the newest)', positiveIntegerOf('--run'))
-    .option('-f, --follow', 'Follow it until it ends; exits with 7 if it fails, 5 if it is aborted')
+    .option(
+      '--run <number>',
+      'Show only this run (default: those in progress, and the latest results)',
+      positiveIntegerOf('--run'),
+    )
+    .option(
+      '-f, --follow',
+      'Follow that run, or else the newest in progress, until it ends; exits with 7 if it fails, 5 if it is aborted',
+    )
     .action(action(show));
   group
     .command('abort')
     .description('Finish the nodes in progress and start no others; nothing is rolled back')
+    .option('--run <number>', 'Stop this run (default: the only one in progress)', positiveIntegerOf('--run'))
     .option('--now', "Don't wait for the nodes in progress; those that are drained stay drained")
     .action(action(abort));
 }

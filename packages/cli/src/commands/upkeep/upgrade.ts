@@ -88,8 +88,8 @@ async function receive(context: CommandContext, listBytes: string): Promise<void
 /** `hasFailed`: an error with the upgrade's result follows, so the text leaves it out. */
 async function show(context: CommandContext, client: ControllerClient, hasFailed = false): Promise<void> {
   const view = await client.call('upgrade.get', {});
-  const { run: newest } = await client.call('maintenance.get', {});
-  const run = newest?.id === view.upgrade?.run ? newest : null;
+  const { run: newest, others = [] } = await client.call('maintenance.get', {});
+  const run = [newest, ...others].find((one) => one?.id === view.upgrade?.run) ?? null;
   context.show({ ...view, run }, () =>
     versionsText(hasFailed ? { ...view, upgrade: null } : view, run, context.paint),
   );

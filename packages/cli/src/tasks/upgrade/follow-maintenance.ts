@@ -3,6 +3,7 @@ import type { ControllerClient } from '../../client/client.js';
 import type { CommandContext } from '../../terminal/context.js';
 import { keepFollowing } from '../../terminal/keep-following.js';
 import { maintenanceLine, maintenanceText } from '../../terminal/output/maintenance.js';
+import { printable } from '../../terminal/output/text.js';
 
 /**
  * Prints a run's progress until it ends, and returns it. If the controller restarts, it waits for it.
@@ -15,6 +16,7 @@ export async function watchMaintenance(
 ): Promise<MaintenanceRunView> {
   const ended = new AbortController();
   const printed = new Map<string, string>();
+  let waits: string | undefined;
   let last: MaintenanceRunView | undefined;
   async function* ask(): AsyncGenerator<MaintenanceRunView> {
     try {
@@ -26,12 +28,15 @@ export async function watchMaintenance(
       throw new ShoalError('server-unreachable', "The controller doesn't answer", { cause: error });
     }
   }
-  const hint = 'To keep watching: shoal maintenance show --follow. To stop it: shoal maintenance abort';
+  const hint = `To keep watching: shoal maintenance show --run ${id} --follow. To stop it: shoal maintenance abort --run ${id}`;
   const interrupted = AbortSignal.any([context.interrupted, ended.signal]);
   await keepFollowing(
     { interrupted, note: context.note },
     ask,
     (run) => {
+      if (run.waits !== undefined && run.waits !== waits)
+        context.progress(() => `${printable(run.waits ?? '')}\n`);
+      waits = run.waits;
       for (const node of run.nodes) {
         if (node.startedAt === null || node.message === '' || printed.get(node.node) === node.message)
           continue;

@@ -10,7 +10,7 @@ import type { StreamRequest, StreamResponse } from './streams.js';
 
 /** Everyday work with a service that needs no new revision. */
 export interface ServiceControlOperations {
-  /** Follow it with `maintenance.get`. Fails with `conflict` during a rollout or other maintenance. */
+  /** Follow it with `maintenance.get`. It waits for rollouts and other maintenance of related services. */
   'service.control': {
     input: {
       name: Name;

@@ -33,6 +33,6 @@ export interface SystemUpdateOperations {
   'system-update.check': { input: ChosenNodes; output: { silent: readonly string[] } };
   /** The order of the nodes, and which of them would be skipped. */
   'system-update.plan': { input: SystemUpdateInput; output: MaintenanceRunView };
-  /** Follow it with `maintenance.get`. Fails with `conflict` during a rollout or other maintenance. */
+  /** Follow it with `maintenance.get`. Fails with `conflict` if one of the hosts is already being updated. */
   'system-update.start': { input: SystemUpdateInput; output: MaintenanceRunView };
 }

@@ -50,6 +50,8 @@ export interface MaintenanceRunView {
   readonly cause: string;
   /** The node that `cause` quotes. Absent: none. */
   readonly failedNode?: string;
+  /** The rollout or other run that it is waiting for, as a sentence. Absent: none, or it is working on a node. */
+  readonly waits?: string;
   readonly by: string;
   /** How many nodes are changed at once, after the first one. */
   readonly batch: Integer;

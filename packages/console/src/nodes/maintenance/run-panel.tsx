@@ -46,7 +46,7 @@ interface RunPanelProps {
 export function RunPanel({ run, mayChange, onChange }: RunPanelProps): JSX.Element {
   const request = useRequest();
   const now = run.status === 'stopping';
-  const abort = () => void request.run(() => call('maintenance.abort', { now }).then(onChange));
+  const abort = () => void request.run(() => call('maintenance.abort', { id: run.id, now }).then(onChange));
   const button = (
     <button type="button" class="button small" disabled={request.busy} onClick={abort}>
       {now ? 'Stop without waiting' : 'Stop after the current hosts'}

@@ -9,7 +9,6 @@ import {
   renamedSince,
   runsOn,
   type SerialQueue,
-  ShoalError,
 } from '@shoal/common';
 import type { Nodes } from '../../fleet/nodes/nodes.js';
 import type { Targets } from '../../fleet/nodes/targets.js';
@@ -156,10 +155,8 @@ export class InstanceMover {
       this.#awaited.set(moved, moves);
       return undefined;
     } catch (error) {
-      if (ShoalError.from(error).reason !== 'maintenance-in-progress') {
-        logger.warn({ err: error }, 'instances not moved');
-        this.#retries.refused(moves, messageOf(error));
-      }
+      logger.warn({ err: error }, 'instances not moved');
+      this.#retries.refused(moves, messageOf(error));
       return messageOf(error);
     }
   }

@@ -40,7 +40,6 @@ class NothingElse extends Error {}
 const transientErrors = [
   'spec-outdated',
   'revision-race',
-  'maintenance-in-progress',
   'rollout-queue-full',
   'unavailable',
   'deadline_exceeded',

@@ -152,10 +152,6 @@ export class RolloutDriver {
       const { state, observation } = await this.#observe(present);
       const { at } = observation;
       const asked = applyRequest(state, { what, by: actor.name, at, keep, accept }, observation);
-      const { status, queued } = asked.state;
-      // Maintenance can have started on the assumption that an ended rollout stays ended, and a rollback can't wait.
-      if (!queued && (status === 'undoing' || (status === 'running' && what === 'retry')))
-        rollouts.checkStart(asked.state);
       const next = this.#inTurn(present, asked, at);
       const input = { revision: present.revision, ...(keep ? { keep } : {}), ...(accept && { accept }) };
       const audit = auditWrite({ at, actor, operation: `rollout.${what}`, input, outcome: 'ok' });

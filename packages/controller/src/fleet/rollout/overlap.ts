@@ -34,10 +34,12 @@ export function covers(
   return sharedServices(newer, older).length === older.services.length;
 }
 
+/** What a rollout or a maintenance run owns, and what those services need. */
+export type Claim = Pick<RolloutState, 'services' | 'needs'>;
+
 /** Whether one changes what the other needs. */
-export function isRelated(one: RolloutState, other: RolloutState): boolean {
-  const needs = (a: RolloutState, b: RolloutState) =>
-    (a.needs ?? []).some((name) => b.services?.includes(name));
+export function isRelated(one: Claim, other: Claim): boolean {
+  const needs = (a: Claim, b: Claim) => (a.needs ?? []).some((name) => b.services?.includes(name));
   return needs(one, other) || needs(other, one);
 }
 

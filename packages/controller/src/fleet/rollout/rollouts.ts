@@ -2,7 +2,6 @@ import {
   awaitedServices,
   isRolloutEnded,
   type Logger,
-  messageOf,
   type RolloutView,
   type SerialQueue,
   ShoalError,
@@ -45,8 +44,8 @@ export interface RolloutsDeps extends ServiceChangesDeps {
   readonly events: Pick<EventBus, 'publish'>;
   /** Changes and reads of rollouts run here. `commit`, `put` and `setTargets` must be called within it. */
   readonly queue: SerialQueue;
-  /** Throws if the rollout may not change nodes now. Default: it may. */
-  readonly checkStart?: (state: RolloutState) => void;
+  /** Why maintenance keeps the rollout from changing nodes now; empty (default): it doesn't. */
+  readonly waitsForMaintenance?: (state: RolloutState) => string;
   readonly logger: Logger;
 }
 
@@ -231,34 +230,25 @@ export class Rollouts {
     const from = bad?.revision ?? (await changes.before(units, revision));
     const needs = awaitedServices(own.services, [content, versions.goodContent ?? content]);
     const placed = placeRollout({ ...begun, ...own, from, needs }, versions, this.#deps.limit ?? 1);
-    this.checkStart(placed.state);
-    return placed;
+    return placed.state.queued
+      ? placed
+      : { ...placed, state: this.#afterMaintenance(placed.state, begun.startedAt) };
   }
 
   /** Whether a queued rollout can start now. It can if `waits` is empty. */
   turnOf(state: RolloutState): Turn {
-    const turn = turnOf(state, this.current, this.#deps.limit ?? 1);
-    return { ...turn, waits: turn.waits || this.#waitsForMaintenance(state) };
+    return turnOf(state, this.current, this.#deps.limit ?? 1);
   }
 
   /** Makes a started rollout wait for its turn, or ends that wait. Returns the same state if nothing changes. */
   inTurn(state: RolloutState, at: number): RolloutState {
     const waits = waitsToContinue(state, this.current, this.#deps.limit ?? 1);
-    return withTurn(state, waits || this.#waitsForMaintenance(state), at);
+    return waits === '' ? this.#afterMaintenance(state, at) : withTurn(state, waits, at);
   }
 
-  /** @throws ShoalError `conflict` if maintenance keeps the rollout from changing nodes */
-  checkStart(state: RolloutState): void {
-    this.#deps.checkStart?.(state);
-  }
-
-  #waitsForMaintenance(state: RolloutState): string {
-    try {
-      this.checkStart(state);
-      return '';
-    } catch (thrown) {
-      return `Queued. ${messageOf(thrown)}`;
-    }
+  /** A rollout that waits for maintenance has started, and owns its services, so that the run begins no further node. */
+  #afterMaintenance(state: RolloutState, at: number): RolloutState {
+    return withTurn(state, this.#deps.waitsForMaintenance?.(state) ?? '', at);
   }
 
   /** Starts a queued rollout. Its deadline counts from now. */
@@ -273,7 +263,8 @@ export class Rollouts {
       startedAt,
       editOf,
     };
-    await this.#mustStore(withRollout(this.#head, this.current, { state, replaces }, at), revision);
+    const placed = { state: this.#afterMaintenance(state, at), replaces };
+    await this.#mustStore(withRollout(this.#head, this.current, placed, at), revision);
   }
 
   /** Called after each commit. Listeners must not throw. */

@@ -70,7 +70,7 @@ export interface RolloutState {
   readonly queued?: { readonly behind: readonly number[] };
   /** With `queued`: the overlapping rollouts whose changes were in the spec when it was committed. */
   readonly buildsOn?: readonly number[];
-  /** Why it starts no more nodes, although it was promoted, resumed or retried. See `withTurn`. */
+  /** Why it starts no nodes now: it waits for maintenance, or was promoted, resumed or retried. See `withTurn`. */
   readonly awaitsTurn?: string;
   readonly status: RolloutStatus;
   readonly policy: Policy;

@@ -59,5 +59,5 @@ export const fakeMaintenance: Pick<
   },
   servicePurge: { list: async () => ({ nodes: [] }), purge: async () => ({ deleted: [] }) },
   systemUpdates: { check: async () => [], plan: async () => run, start: async () => run },
-  maintenance: { get: async () => run, abort: async () => run },
+  maintenance: { get: async () => run, current: () => [run], abort: async () => run },
 };

@@ -9,6 +9,7 @@ import {
   reportOf,
   type SeenNode,
   stageOf,
+  type Wait,
 } from './run.js';
 
 /** One node of a run at one moment. */
@@ -36,6 +37,9 @@ export function advanceNode(
   if (run.status === 'stopping' && (node.status === 'pending' || node.status === 'preparing')) {
     return end(turn, 'skipped', notReached);
   }
+  const isNext = node.status === 'preparing' || (node.status === 'pending' && mayStart);
+  const other = isNext ? snapshot.waits?.(run, node.node) : undefined;
+  if (other !== undefined) return giveWay(turn, other);
   if (isInProgress) return proceed(turn);
   if (node.status === 'done' && run.status === 'running') return watchDone(turn);
   if (node.status !== 'pending' || !mayStart) return node;
@@ -85,12 +89,25 @@ function withExtraTime(turn: Turn): Turn {
   return { ...turn, node: { ...node, deadline: snapshot.elapsed + run.timeoutMs } };
 }
 
+/**
+ * A node that is preparing has interrupted nothing yet. It makes room for the run's other nodes, and prepares again later,
+ * because the traffic that it has recorded for its gate won't be comparable after the other work.
+ */
+function giveWay(turn: Turn, { what, why, givesUp }: Wait): RunNode {
+  const { node } = turn;
+  if (givesUp) return end(turn, 'skipped', `it can't wait any longer for ${what}: ${why}`);
+  if (node.status === 'pending' && node.deadline === null) return node;
+  return { ...node, status: 'pending', message: '', startedAt: null, deadline: null };
+}
+
 function start(turn: Turn): RunNode {
   const { run, seen, snapshot } = turn;
   const excluded = exclusion(run, seen, snapshot);
   if (excluded !== undefined) return end(turn, excluded.status, excluded.message);
   if (seen.presence === 'away') return turn.node;
-  return seen.view.status === 'converging' ? wait(turn, 'it is applying a change') : enter(turn, 'preparing');
+  // The change may be of any service. An agent runs a command after the changes of its own service by itself.
+  const isBusy = run.kind !== 'service' && seen.view.status === 'converging';
+  return isBusy ? wait(turn, 'it is applying a change') : enter(turn, 'preparing');
 }
 
 function startUndo(turn: Turn): RunNode {
@@ -130,8 +147,6 @@ function startWork(turn: Turn): RunNode {
   const waiting = node.deadline === null ? node : { ...node, deadline: null };
   if (hasRelapse(run)) return waiting;
   const waitFor = (message: string) => (node.message === message ? waiting : { ...waiting, message });
-  if (snapshot.rollingOut !== undefined)
-    return waitFor(`waiting for the rollout of revision ${snapshot.rollingOut}`);
   // An upgraded agent catches up with the changes that it has missed, which may restart services.
   const catchingUp = run.nodes.find(
     (one) => one.status === 'done' && snapshot.nodes.get(one.node)?.view.status === 'converging',

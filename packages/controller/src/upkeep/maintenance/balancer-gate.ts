@@ -32,11 +32,12 @@ export class BalancerGate {
     this.#now = now;
   }
 
-  /** Call this with each new state of a run. */
-  follow(run: Run, servicesOf: (node: string) => readonly string[]): void {
+  /** Call this with all runs that haven't ended, whenever one of them changes. */
+  follow(runs: readonly Run[], servicesOf: (node: string) => readonly string[]): void {
     const known = this.#watched;
     this.#watched = new Map();
-    for (const node of run.drains ? run.nodes : []) {
+    const hosts = runs.flatMap((run) => (run.drains ? run.nodes.map((node) => ({ run, node })) : []));
+    for (const { run, node } of hosts) {
       const key = keyOf(run, node);
       let watched = known.get(key);
       if (node.status === 'working' && watched === undefined) {

@@ -104,7 +104,7 @@ export function instanceOf(
   return { node, state: isServing ? 'serving' : 'drained', isPrimary: status.primary === true };
 }
 
-/** Why the node doesn't take part in the run; undefined if it does, or if it may reconnect soon. */
+/** Why the node doesn't take part in the run; undefined if it does, or if that can't be known yet. */
 export function exclusion(
   run: Run,
   seen: SeenNode,
@@ -112,7 +112,10 @@ export function exclusion(
 ): Pick<RunNode, 'status' | 'message'> | undefined {
   if (snapshot.kind.isCurrent?.(seen.view, run.params)) return { status: 'unchanged', message: 'up to date' };
   if (seen.presence === 'away') return undefined;
-  const message = troubleOf(run, seen, snapshot) ?? unsuitable(run, seen, snapshot);
+  const trouble = troubleOf(run, seen, snapshot);
+  // The work that it waits for may be what makes it unhealthy or offline.
+  if (trouble !== undefined && snapshot.waits?.(run, seen.view.name)) return undefined;
+  const message = trouble ?? unsuitable(run, seen, snapshot);
   return message === undefined ? undefined : { status: 'skipped', message };
 }
 

@@ -18,7 +18,15 @@ const upgrade: MaintenanceKind = {
 };
 const web = { service: 'web', process: 'running', health: 'healthy', detail: '', startedAt: 0, restarts: 0 };
 const unhealthy = { services: [{ ...web, health: 'unhealthy' }] };
-const idle = { kinds: ['system-update', 'upgrade'], id: '', stage: '', state: '', message: '', output: '' };
+const idle = {
+  kinds: ['system-update', 'upgrade'],
+  id: '',
+  stage: '',
+  state: '',
+  message: '',
+  output: '',
+  others: [],
+};
 
 /** A run over nodes that are named by one letter each, and all run `web`. */
 class Scene {
@@ -53,7 +61,7 @@ class Scene {
     this.wait(0);
   }
 
-  rollouts(seen: Pick<MaintenanceSnapshot, 'refused' | 'rollingOut'>): this {
+  rollouts(seen: Pick<MaintenanceSnapshot, 'refused' | 'waits'>): this {
     this.#snapshot = { ...this.#snapshot, ...seen };
     return this.wait(0);
   }
@@ -229,8 +237,22 @@ t.test('a refused release keeps no node from an upgrade', async (t) => {
   t.equal(scene.pass('a').pass('b').states, 'succeeded: done done');
 });
 
-t.test('no node is interrupted while a rollout has continued by itself', async (t) => {
-  const scene = new Scene('a', upgrade).rollouts({ rollingOut: 2 }).answer('a');
-  t.equal(scene.wait(2 * timeoutMs).states, 'running: preparing');
-  t.equal(scene.rollouts({ rollingOut: undefined }).states, 'running: working');
+const rollout = { what: 'the rollout of revision 2', why: 'both affect web' };
+
+t.test('a node that is preparing gives way to other work, and its time limit rests', async (t) => {
+  const scene = new Scene('a', upgrade).rollouts({ waits: () => rollout }).answer('a');
+  t.equal(scene.wait(2 * timeoutMs).states, 'running: pending');
+  t.equal(scene.rollouts({ waits: () => undefined }).answer('a').states, 'running: working');
+});
+
+t.test('a host that waits is passed over, and only judged when its turn has come', async (t) => {
+  const scene = new Scene('abc').rollouts({ waits: (_, node) => (node === 'a' ? rollout : undefined) });
+  t.equal(scene.set('a', unhealthy).pass('b').pass('c').states, 'running: pending done done');
+  scene.set('a', { services: [web] }).rollouts({ waits: () => undefined });
+  t.equal(scene.pass('a').states, 'succeeded: done done done');
+});
+
+t.test('a node that has waited for too long is skipped', async (t) => {
+  const { run } = new Scene('a', upgrade).rollouts({ waits: () => ({ ...rollout, givesUp: true }) });
+  t.match(run.nodes, [{ status: 'skipped', message: /any longer for the rollout of revision 2/ }]);
 });

@@ -5,6 +5,7 @@ import { exclusion } from './conditions.js';
 import type { MaintenanceRequest } from './kind.js';
 import {
   isChanging,
+  isOpen,
   type MaintenanceSnapshot,
   type Run,
   type RunNode,
@@ -75,10 +76,6 @@ export function advance(before: Run, snapshot: MaintenanceSnapshot): Run {
     mayStart = hasRoom(run);
   }
   return run.nodes.some(isOpen) || hasRelapse(run) ? run : finish(run, snapshot);
-}
-
-function isOpen(node: RunNode): boolean {
-  return node.status === 'pending' || stageOf(node) !== undefined;
 }
 
 /** Nodes go alone until one has passed the gate. */

@@ -89,7 +89,7 @@ t.test(
       const node = { node: 'a', endedAt: null } as RunNode;
       const run = { id: 1, startedAt: 0, drains: true } as Run;
       for (const status of ['working', 'checking'] as const)
-        gate.follow({ ...run, nodes: [{ ...node, status }] }, () => ['web']);
+        gate.follow([{ ...run, nodes: [{ ...node, status }] }], () => ['web']);
       const ask = () => gate.problem(run, node);
       t.equal(ask(), null);
       gate.check(run, node, gateOf({ gate: { accept } }, { changedAnswers: 'stop' }));

@@ -1,4 +1,10 @@
-import { createNotice, type EventView, maintenanceSummary, type Notice } from '@shoal/common';
+import {
+  createNotice,
+  type EventView,
+  type MaintenanceRunView,
+  maintenanceSummary,
+  type Notice,
+} from '@shoal/common';
 import type { Run } from './run.js';
 
 /** How long a failed run is reported, ms. */
@@ -27,10 +33,15 @@ export function runEvents(before: Run | undefined, run: Run): RunEvent[] {
 }
 
 /** A notice for a run that is in progress or has failed. `command`: the one that starts it again. */
-export function runNotices(run: Run, command: string | undefined, at: number): Notice[] {
+export function runNotices(run: MaintenanceRunView, command: string | undefined, at: number): Notice[] {
   const hasFailed = run.status === 'failed';
   if (run.endedAt !== null && !(hasFailed && at - run.endedAt < reportedMs)) return [];
-  const show = { code: 'maintenance-show', text: 'Show details', command: 'shoal maintenance show', link };
+  const show = {
+    code: 'maintenance-show',
+    text: 'Show details',
+    command: `shoal maintenance show --run ${run.id}`,
+    link,
+  };
   const retry =
     hasFailed && command !== undefined
       ? [{ code: 'maintenance-retry', text: 'Fix the cause, then try again', command, link: null }]
@@ -40,7 +51,7 @@ export function runNotices(run: Run, command: string | undefined, at: number): N
       code: hasFailed ? 'maintenance-failed' : 'maintenance-in-progress',
       severity: run.status === 'running' ? 'info' : 'warning',
       subject: { kind: 'controller', name: '' },
-      text: [maintenanceSummary(run), run.cause].filter(Boolean).join('. '),
+      text: [maintenanceSummary(run), run.cause, run.waits].filter(Boolean).join('. '),
       actions: [show, ...retry],
     }),
   ];

@@ -1,13 +1,14 @@
-import type {
-  MaintenanceNodeView,
-  MaintenanceRunView,
-  ManifestService,
-  NodeView,
-  TaskStage,
+import {
+  capitalized,
+  type MaintenanceNodeView,
+  type MaintenanceRunView,
+  type ManifestService,
+  type NodeView,
+  type TaskStage,
 } from '@shoal/common';
 import type { Member } from '../../base/roster/roster.js';
 import type { Presence } from '../../fleet/nodes/observed-node.js';
-import type { TaskReport } from '../../fleet/nodes/task-report.js';
+import type { TaskProgress, TaskReport } from '../../fleet/nodes/task-report.js';
 import type { MaintenanceKind, Params } from './kind.js';
 
 /** A node in a stored run. */
@@ -38,6 +39,16 @@ export interface SeenNode {
   readonly tasks: TaskReport | undefined;
 }
 
+/** Other work that a node's turn comes after. */
+export interface Wait {
+  /** `the rollout of revision 7` */
+  readonly what: string;
+  /** A clause: `both affect web`. */
+  readonly why: string;
+  /** The node is skipped instead. Default: false. */
+  readonly givesUp?: boolean;
+}
+
 /** Everything that decisions about a run depend on. */
 export interface MaintenanceSnapshot {
   /** Wall clock, ms since the epoch. */
@@ -50,8 +61,8 @@ export interface MaintenanceSnapshot {
   readonly kind: MaintenanceKind;
   /** The services whose new version was refused after a migration. Default: none. */
   readonly refused?: readonly string[];
-  /** A revision whose rollout has begun to change nodes by itself, such as a canary that is undone. */
-  readonly rollingOut?: number | undefined;
+  /** See `nodeWaits`. Default: nothing. */
+  readonly waits?: (run: Run, node: string) => Wait | undefined;
   readonly definitions: (
     node: string,
   ) => readonly Pick<ManifestService, 'name' | 'peers' | 'voters' | 'quorum' | 'health'>[];
@@ -72,6 +83,11 @@ export function stageOf({ status }: RunNode): TaskStage | undefined {
   return stages[status];
 }
 
+/** Whether the run has yet to finish the node. */
+export function isOpen(node: RunNode): boolean {
+  return node.status === 'pending' || stageOf(node) !== undefined;
+}
+
 /** Whether the node's services can't be relied on. */
 export function isChanging({ status }: RunNode): boolean {
   return status === 'working' || status === 'checking';
@@ -83,18 +99,28 @@ export function taskId({ id, startedAt }: Run, { undo }: RunNode): string {
 }
 
 /** The agent's report, if it is about the node's current stage. */
-export function reportOf(run: Run, node: RunNode, tasks: TaskReport | undefined): TaskReport | undefined {
-  return tasks?.id === taskId(run, node) && tasks.stage === stageOf(node) ? tasks : undefined;
+export function reportOf(run: Run, node: RunNode, tasks: TaskReport | undefined): TaskProgress | undefined {
+  const all = tasks === undefined ? [] : [tasks, ...tasks.others];
+  return all.find(({ id, stage }) => id === taskId(run, node) && stage === stageOf(node));
 }
 
-/** The run as operations return it, with the agents' latest progress. */
-export function runView(run: Run, tasksOf: (node: string) => TaskReport | undefined): MaintenanceRunView {
+/** The run as operations return it, with the agents' latest progress. `waitOf`: what a pending node waits for. */
+export function runView(
+  run: Run,
+  tasksOf: (node: string) => TaskReport | undefined,
+  waitOf: (node: string) => Wait | undefined,
+): MaintenanceRunView {
   const { id, kind, title, params, status, cause, by, batch, startedAt, endedAt } = run;
+  const isIdle = run.nodes.every((node) => stageOf(node) === undefined);
+  let waits: string | undefined;
   const nodes = run.nodes.map((node) => {
     const report = reportOf(run, node, tasksOf(node.node));
     const { message, output } = report?.state === 'running' ? report : node;
+    const wait = node.status === 'pending' ? waitOf(node.node) : undefined;
+    const text = wait ? `waiting for ${wait.what}, because ${wait.why}` : message;
+    if (wait && isIdle) waits ??= capitalized(text);
     const { status, agentVersion, startedAt, endedAt } = node;
-    return { node: node.node, status, agentVersion, message, output, startedAt, endedAt };
+    return { node: node.node, status, agentVersion, message: text, output, startedAt, endedAt };
   });
   return {
     id,
@@ -108,6 +134,7 @@ export function runView(run: Run, tasksOf: (node: string) => TaskReport | undefi
     startedAt,
     endedAt,
     nodes,
+    ...(waits && { waits }),
     ...(run.failedNode && { failedNode: run.failedNode }),
   };
 }

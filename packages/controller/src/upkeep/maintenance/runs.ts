@@ -1,5 +1,5 @@
 import { ShoalError } from '@shoal/common';
-import { decodeJson, getJson, listJson, numberKey, pagesUnder, putJson } from '../../base/store/json.js';
+import { getJson, listJson, numberKey, pagesUnder, putJson } from '../../base/store/json.js';
 import { keys } from '../../base/store/keys.js';
 import type { Store, Write } from '../../base/store/store.js';
 import { auditWrite } from '../../records/audit/audit.js';
@@ -20,12 +20,26 @@ async function withNodes(store: Store, header: Header): Promise<Run> {
   return { ...header, nodes: await listJson<RunNode>(store, keys.maintenanceNodes(header.id)) };
 }
 
-/** The newest run; undefined if there is none. */
-export async function readNewestRun(store: Store): Promise<StoredRun<Run> | undefined> {
-  const [entry] = await store.list(keys.maintenanceRuns, { limit: 1, reverse: true });
-  if (entry === undefined) return undefined;
-  const { run, at } = decodeJson<StoredRun>(entry);
-  return { run: await withNodes(store, run), at };
+/**
+ * The runs that are in progress, and those that have ended since the newest one started. So a result is reported until
+ * somebody starts other maintenance, however long the runs beside it take. `runs`: oldest first.
+ */
+export function currentAmong<T extends Header>(runs: readonly T[]): T[] {
+  const newest = runs.at(-1);
+  return runs.filter(
+    (run) => run === newest || run.endedAt === null || run.endedAt > (newest?.startedAt ?? 0),
+  );
+}
+
+/** See `currentAmong`. Oldest first. */
+export async function readCurrentRuns(store: Store): Promise<StoredRun<Run>[]> {
+  const stored = await listJson<StoredRun>(store, keys.maintenanceRuns);
+  const current = currentAmong(stored.map(({ run }) => run));
+  return Promise.all(
+    stored
+      .filter(({ run }) => current.includes(run))
+      .map(async ({ run, at }) => ({ run: await withNodes(store, run), at })),
+  );
 }
 
 /** @throws ShoalError `not_found` */
@@ -50,14 +64,19 @@ export async function storeRun(store: Store, run: Run, at: number, before?: Run)
     const actor = { name: by, door: 'controller' } as const;
     const outcome = status === 'succeeded' ? 'ok' : `${status}: ${cause}`;
     writes.push(auditWrite({ at, actor, operation: 'maintenance.end', input: { id, kind, title }, outcome }));
-    if (id > keptRuns) writes.push(...(await deletions(store, id - keptRuns)));
+    writes.push(...(await deletions(store, run)));
   }
   await store.transact({ writes });
 }
 
-async function deletions(store: Store, id: number): Promise<Write[]> {
-  const all = [keys.maintenanceRun(id)];
-  for await (const page of pagesUnder(store, keys.maintenanceNodes(id)))
-    all.push(...page.map(({ key }) => key));
+/** Deletes the runs long before this one. One that was still in progress at its start may still be followed, and stays. */
+async function deletions(store: Store, { id, startedAt }: Run): Promise<Write[]> {
+  const all: string[] = [];
+  for (const { run } of await listJson<StoredRun>(store, keys.maintenanceRuns)) {
+    if (run.id > id - keptRuns || run.endedAt === null || run.endedAt > startedAt) continue;
+    all.push(keys.maintenanceRun(run.id));
+    for await (const page of pagesUnder(store, keys.maintenanceNodes(run.id)))
+      all.push(...page.map(({ key }) => key));
+  }
   return all.map((key) => ({ type: 'delete', key }));
 }

@@ -1,4 +1,4 @@
-import { type GatePolicy, type HostTask, signDocument } from '@shoal/common';
+import { type GatePolicy, getOrAdd, type HostTask, signDocument } from '@shoal/common';
 import type { Nodes } from '../../fleet/nodes/nodes.js';
 import type { Session } from '../../fleet/nodes/session.js';
 import type { ClusterIdentity } from '../../records/cluster/cluster-identity.js';
@@ -12,33 +12,32 @@ export interface TaskSenderDeps {
 /** Sends agents their tasks, once for each stage and connection. */
 export class TaskSender {
   readonly #deps: TaskSenderDeps;
-  readonly #gate: (batch: number) => GatePolicy;
+  readonly #gate: (run: Run, batch: number) => GatePolicy;
   readonly #sent = new WeakMap<Session, string>();
-  #index: { readonly run: Run; readonly nodes: ReadonlyMap<string, RunNode> } | undefined;
+  readonly #nodesByName = new WeakMap<Run, ReadonlyMap<string, RunNode>>();
 
   /** `gate`: the limits for traffic in a batch. */
-  constructor(deps: TaskSenderDeps, gate: (batch: number) => GatePolicy) {
+  constructor(deps: TaskSenderDeps, gate: (run: Run, batch: number) => GatePolicy) {
     this.#deps = deps;
     this.#gate = gate;
   }
 
-  /** Sends the node its task in this run, or withdraws the one that it has. */
-  send(name: string, run: Run | undefined): void {
+  /** Sends the node its tasks in the runs that haven't ended, which withdraws all others. */
+  send(name: string, runs: readonly Run[]): void {
     const { nodes, cluster } = this.#deps;
     if (nodes.presence(name) !== 'connected') return;
     const session = nodes.session(name);
-    const task = run?.endedAt === null ? this.#taskOf(name, run) : undefined;
-    const key = task === undefined ? '' : `${task.id}/${task.stage}`;
+    const tasks = runs.flatMap((run) => this.#taskOf(name, run) ?? []);
+    const key = tasks.map(({ id, stage }) => `${id}/${stage}`).join();
     if (key === (this.#sent.get(session) ?? nodes.measured(name)?.tasks?.id ?? '')) return;
-    const signed = task === undefined ? null : signDocument(task, cluster.signingKey.privateKeyPem);
-    session.outbox.put({ taskOrder: { task: signed } });
+    const [task = null, ...others] = tasks.map((one) => signDocument(one, cluster.signingKey.privateKeyPem));
+    session.outbox.put({ taskOrder: { task, others } });
     this.#sent.set(session, key);
   }
 
   #taskOf(name: string, run: Run): HostTask | undefined {
-    if (this.#index?.run !== run)
-      this.#index = { run, nodes: new Map(run.nodes.map((one) => [one.node, one])) };
-    const node = this.#index.nodes.get(name);
+    const byName = getOrAdd(this.#nodesByName, run, () => new Map(run.nodes.map((one) => [one.node, one])));
+    const node = byName.get(name);
     const stage = node === undefined ? undefined : stageOf(node);
     if (node === undefined || stage === undefined) return undefined;
     const isFirst = run.status === 'running' && !run.nodes.some(({ status }) => status === 'done');
@@ -52,7 +51,7 @@ export class TaskSender {
       stage,
       params: node.undo ?? run.params,
       silence: run.drains ? silence : 'none',
-      gate: this.#gate(isFirst ? 1 : 2),
+      gate: this.#gate(run, isFirst ? 1 : 2),
     };
   }
 }

@@ -7,29 +7,27 @@ t.test('a pending restart follows the spec, waits for a watched change, and stop
   const controller = await start(t, fixture(t));
   const [agent] = (await agents(t, controller, ['a'])) as [FakeAgent];
   const { pendingRestarts, maintenance, nodes } = controller.parts;
-  const text = async () => (await pendingRestarts.notices())[0]?.text ?? '';
+  const text = () => pendingRestarts.notices()[0]?.text ?? '';
   const change = async (body: string, rollout: string) => {
     await ended(controller, (await apply(controller, specOf(body, `rollout: { ${rollout} }`))).revision);
     agent.sendReport({
       services: [{ service: 'web', process: 'running', health: 'healthy', restartReason: body }],
       tasks: { kinds: ['service'] },
     });
-    await until('the notice', async () => (await text()).includes(`needs a restart on a: ${body}`));
+    await until('the notice', () => text().includes(`needs a restart on a: ${body}`));
   };
   await change('one', 'watch: 0s, restartAfterUpdates: never');
   await pendingRestarts.startNext();
-  t.match(await text(), 'restartAfterUpdates is never');
-  t.same(await pendingRestarts.scopedNotices([]), []);
-  t.match(await pendingRestarts.scopedNotices(nodes.views()), [
-    { code: 'restart-pending', severity: 'warning' },
-  ]);
+  t.match(text(), 'restartAfterUpdates is never');
+  t.same(pendingRestarts.scopedNotices([]), []);
+  t.match(pendingRestarts.scopedNotices(nodes.views()), [{ code: 'restart-pending', severity: 'warning' }]);
   await change('two', 'watch: 1h, restartAfterUpdates: always');
   await pendingRestarts.startNext();
-  t.equal(maintenance.view(), null);
-  t.match(await text(), 'after the rollout of revision 2');
+  t.equal(await maintenance.get(), null);
+  t.match(text(), 'after the rollout of revision 2');
   await change('three', 'watch: 0s, restartAfterUpdates: always');
-  await until('the run', () => maintenance.view() !== null);
-  t.match(maintenance.view(), { title: 'Restart of web after an update', nodes: [{ node: 'a' }] });
+  await until('the run', () => maintenance.current().length > 0);
+  t.match(await maintenance.get(), { title: 'Restart of web after an update', nodes: [{ node: 'a' }] });
   await maintenance.abort({ now: true });
-  t.match(await text(), 'aborted less than a day ago');
+  t.match(text(), 'aborted less than a day ago');
 });

@@ -9,24 +9,25 @@ import {
 } from '@shoal/common';
 import type { Nodes } from '../../fleet/nodes/nodes.js';
 import type { Rollouts } from '../../fleet/rollout/rollouts.js';
-import type { RolloutState } from '../../fleet/rollout/state.js';
-import type { Manifests } from '../../records/manifests/manifests.js';
+import type { MaintenanceRequest } from '../maintenance/kind.js';
 import type { Maintenance } from '../maintenance/maintenance.js';
-import { concerns } from '../maintenance/rollout-conflicts.js';
+import type { Wait } from '../maintenance/run.js';
 import { controlRequest } from '../service-control/service-control.js';
 import { pauseAfter, planRestarts, type RestartPlan } from './plan-restarts.js';
 
 /** Time between two looks, ms. A restart can stay pending for weeks, and each look reads all nodes. */
 const lookMs = 2000;
 const lookMsPerNode = 3;
-/** The least time between two runs, in which specs can be applied, ms. */
+/** The least time between two runs, in which nodes report what the last one has changed, ms. */
 const leastGapMs = 3000;
 
+/** `wait`: the other work that comes first. */
+type Planned = RestartPlan & { readonly wait: Wait | undefined };
+
 export interface PendingRestartsDeps {
-  readonly maintenance: Pick<Maintenance, 'blockingRollout' | 'start' | 'view'>;
+  readonly maintenance: Pick<Maintenance, 'waitOf' | 'start' | 'current'>;
   readonly nodes: Nodes;
-  readonly rollouts: Pick<Rollouts, 'versions' | 'current'>;
-  readonly manifests: Pick<Manifests, 'spec' | 'content'>;
+  readonly rollouts: Pick<Rollouts, 'versions'>;
   readonly isPaused: () => boolean;
   readonly logger: Logger;
   readonly now: () => number;
@@ -73,77 +74,82 @@ export class PendingRestarts {
   async startNext(): Promise<void> {
     const { maintenance, isPaused, now } = this.#deps;
     if (this.#outdated.size === 0 || isPaused()) return;
-    const { endedAt = 0 } = maintenance.view() ?? {};
-    if (endedAt === null) return;
-    const plan = (await this.#plans()).find(
-      (one) => one.obstacle === undefined && !this.#awaitedRollout(one),
-    );
-    if (plan === undefined || now() - endedAt < Math.max(leastGapMs, plan.gapMs)) return;
-    const request = controlRequest(plan.service, plan.command, [plan.next]);
-    await maintenance.start(
-      {
-        ...request,
-        title: `${request.title} after an update`,
-        params: { ...request.params, automatic: 'true' },
-      },
-      { name: 'the controller', door: 'controller' },
-    );
+    const runs = maintenance.current();
+    // A bad update must show on one service before it reaches the next, and a host that is updated restarts everything.
+    if (
+      runs.some(
+        ({ kind, params, endedAt }) => endedAt === null && (kind !== 'service' || params['automatic']),
+      )
+    )
+      return;
+    const restedMs = now() - Math.max(0, ...runs.map(({ endedAt }) => endedAt ?? 0));
+    for (const plan of this.#plans()) {
+      if (plan.obstacle !== undefined || plan.wait !== undefined) continue;
+      if (restedMs >= Math.max(leastGapMs, plan.gapMs))
+        await maintenance.start(requestOf(plan), { name: 'the controller', door: 'controller' });
+      return;
+    }
   }
 
-  #awaitedRollout({ service, command }: RestartPlan): RolloutState | undefined {
-    const { maintenance, rollouts, manifests } = this.#deps;
-    const spec = manifests.spec(rollouts.versions.lastSuccess);
-    // A run would block the rollback of a change that is still watched.
-    const watched = rollouts.current.find(
-      (one) => one.watch?.status === 'watching' && concerns(one, service, spec),
-    );
-    return maintenance.blockingRollout(controlRequest(service, command, [])) ?? watched;
-  }
-
-  async notices(): Promise<Notice[]> {
-    const run = this.#deps.maintenance.view();
-    const changing = run?.endedAt === null && run.params['automatic'] && run.params['service'];
+  notices(): Notice[] {
+    const run = this.#deps.maintenance
+      .current()
+      .find(({ params, endedAt }) => endedAt === null && params['automatic']);
     // Its own restart makes a service drained and unhealthy for a moment.
-    return (await this.#plans()).map((plan) =>
+    return this.#plans().map((plan) =>
       noticeOf(
-        plan.service === changing ? { ...plan, obstacle: undefined } : plan,
-        this.#awaitedRollout(plan),
+        plan.service === run?.params['service'] ? { ...plan, obstacle: undefined, wait: undefined } : plan,
       ),
     );
   }
 
   /** For a caller who only sees these nodes. An obstacle may name others. */
-  async scopedNotices(visible: readonly NodeView[]): Promise<Notice[]> {
-    return (await this.#plans()).flatMap((plan) => {
+  scopedNotices(visible: readonly NodeView[]): Notice[] {
+    return this.#plans().flatMap((plan) => {
       const nodes = visible.flatMap(({ name, connected, services }) =>
         connected && services.some((one) => one.service === plan.service && one.pendingRestart) ? name : [],
       );
       const obstacle = plan.obstacle && "that isn't safe now, or is turned off";
-      return nodes.length === 0 ? [] : noticeOf({ ...plan, nodes, obstacle }, this.#awaitedRollout(plan));
+      return nodes.length === 0 ? [] : noticeOf({ ...plan, nodes, obstacle });
     });
   }
 
-  async #plans(): Promise<RestartPlan[]> {
-    const { nodes, rollouts, manifests, maintenance, now } = this.#deps;
-    if (this.#outdated.size === 0 || rollouts.versions.lastSuccess === 0) return [];
-    const { spec, blueprints } = await manifests.content(rollouts.versions.lastSuccess);
-    const pause = pauseAfter(maintenance.view(), now());
-    return planRestarts({
+  #plans(): Planned[] {
+    const { nodes, rollouts, maintenance, now } = this.#deps;
+    const content = rollouts.versions.goodContent;
+    if (this.#outdated.size === 0 || content === undefined) return [];
+    const { spec, blueprints } = content;
+    const pause = maintenance
+      .current()
+      .map((run) => pauseAfter(run, now()))
+      .find(Boolean);
+    const plans = planRestarts({
       nodes: nodes.views(),
       spec,
       pools: poolsAmong(serviceGraph({ spec, blueprints }).edges()),
       definitions: (node) => nodes.definitions(node),
-    }).map((plan) => ({ ...plan, obstacle: plan.obstacle ?? pause }));
+    });
+    return plans.map((plan) => ({
+      ...plan,
+      obstacle: plan.obstacle ?? pause,
+      wait: maintenance.waitOf(requestOf(plan)),
+    }));
   }
 }
 
-function noticeOf(
-  { service, nodes, reason, command, obstacle }: RestartPlan,
-  awaited: RolloutState | undefined,
-): Notice {
+function requestOf({ service, command, next }: RestartPlan): MaintenanceRequest {
+  const request = controlRequest(service, command, [next]);
+  return {
+    ...request,
+    title: `${request.title} after an update`,
+    params: { ...request.params, automatic: 'true' },
+  };
+}
+
+function noticeOf({ service, nodes, reason, command, obstacle, wait }: Planned): Notice {
   const outlook = obstacle
     ? `Shoal won't do that automatically, because ${obstacle}`
-    : `Shoal will do it node by node${awaited ? `, after the rollout of revision ${awaited.revision}` : ''}`;
+    : `Shoal will do it node by node${wait ? `, after ${wait.what}` : ''}`;
   const action = {
     code: `service-${command}`,
     text: 'Do it yourself at a suitable time',

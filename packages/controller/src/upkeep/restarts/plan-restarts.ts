@@ -46,9 +46,9 @@ type Instances = ReadonlyMap<string, readonly Placed[]>;
 /** How long an abort pauses automatic restarts, ms. */
 const abortPauseMs = 86_400_000;
 
-/** Why the newest run pauses all automatic restarts: an update that broke one service must not reach the others. */
-export function pauseAfter(run: MaintenanceRunView | null, now: number): string | undefined {
-  if (run?.params['automatic'] === undefined || run.endedAt === null) return undefined;
+/** Why a current run pauses all automatic restarts: an update that broke one service must not reach the others. */
+export function pauseAfter(run: MaintenanceRunView, now: number): string | undefined {
+  if (run.params['automatic'] === undefined || run.endedAt === null) return undefined;
   if (run.status === 'failed') return 'the last automatic restart failed';
   const isPaused = run.status === 'aborted' && now - run.endedAt < abortPauseMs;
   return isPaused ? 'an automatic restart was aborted less than a day ago' : undefined;

@@ -113,18 +113,19 @@ t.test('a load balancer is updated only if an outer one can take its clients', a
   t.match(run?.nodes[0], { node: 'a', status: 'skipped', message: /^clients reach lb directly/ });
 });
 
-t.test('runs and rollouts never overlap', async (t) => {
+t.test('a host is changed by one run or rollout at a time', async (t) => {
   const { controller, agent, systemUpdates, maintenance, startWork } = await scene(t);
   t.equal(await refusal(systemUpdates.start({ nodes: ['b'] }, admin)), 'node-unknown');
   t.equal(await refusal(maintenance.abort({})), 'maintenance-none');
   await startWork();
   t.equal(await refusal(systemUpdates.start({}, admin)), 'maintenance-in-progress');
-  t.equal(await refusal(apply(controller, specOf('two'))), 'maintenance-in-progress');
-  await maintenance.abort({ now: true });
-  await reaches(agent, undefined);
+  t.equal(await refusal(systemUpdates.check(['a'])), 'maintenance-in-progress');
   agent.behavior = 'hold';
   await apply(controller, specOf('two'));
-  t.equal(await refusal(systemUpdates.start({}, admin)), 'maintenance-blocked');
+  t.match(await controller.parts.rollouts.get(2), { message: /^Queued until maintenance run 1/ });
+  await maintenance.abort({ now: true });
+  await reaches(agent, undefined);
+  t.match(await systemUpdates.start({}, admin), { waits: /^Waiting for the rollout of revision 2/ });
 });
 
 t.test('a hold ends the run, and refuses new ones', async (t) => {

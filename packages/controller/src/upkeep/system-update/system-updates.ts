@@ -33,7 +33,7 @@ const kind: MaintenanceKind = {
 };
 
 export interface SystemUpdatesDeps {
-  readonly maintenance: Pick<Maintenance, 'register' | 'plan' | 'start' | 'checkNoRun'>;
+  readonly maintenance: Pick<Maintenance, 'register' | 'plan' | 'start' | 'checkHostsFree'>;
   readonly nodes: Pick<Nodes, 'sessions' | 'measured' | 'view' | 'presence'>;
   readonly rollouts: Pick<Rollouts, 'versions'>;
   readonly manifests: Pick<Manifests, 'content'>;
@@ -51,11 +51,11 @@ export class SystemUpdates {
 
   /**
    * Lets these hosts (default: all) look for updates now. Returns those that were asked, but didn't answer.
-   * @throws ShoalError `not_found`, `conflict` during maintenance, which needs apt for itself
+   * @throws ShoalError `not_found`, and like `Maintenance.checkHostsFree`
    */
   async check(names: readonly string[] | undefined): Promise<string[]> {
     const { nodes, maintenance, now } = this.#deps;
-    maintenance.checkNoRun();
+    maintenance.checkHostsFree(names);
     for (const name of names ?? []) nodes.view(name);
     const asked = nodes
       .sessions()

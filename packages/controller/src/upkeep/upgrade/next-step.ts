@@ -49,7 +49,7 @@ export interface UpgradeFacts {
   readonly connected: number;
   /** This upgrade on the controller's host; undefined: it hasn't started there. */
   readonly host: HostUpgradeState | undefined;
-  /** The newest maintenance run, if it belongs to this upgrade. */
+  /** Its maintenance run, if that is among the current ones. */
   readonly run: Pick<MaintenanceRunView, 'id' | 'status' | 'cause' | 'nodes'> | undefined;
 }
 

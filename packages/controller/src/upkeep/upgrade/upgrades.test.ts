@@ -63,7 +63,7 @@ function createHost(t: Test) {
         start,
         abort: async ({ by }) =>
           Object.assign(world.run as MaintenanceRunView, { status: 'aborted', cause: by }),
-        view: () => world.run ?? null,
+        current: () => (world.run ? [world.run] : []),
       },
       timeline: { add() {} },
       logger: createLogger({ name: 'test', level: 'silent' }),

@@ -55,7 +55,7 @@ export interface UpgradesDeps {
   readonly nodes: { views(): readonly Pick<NodeView, 'name' | 'agentVersion' | 'connected' | 'facts'>[] };
   readonly maintenance: Pick<
     Maintenance,
-    'register' | 'checkIdle' | 'plan' | 'start' | 'abort' | 'view' | 'requiredGateMs'
+    'register' | 'checkIdle' | 'plan' | 'start' | 'abort' | 'current' | 'requiredGateMs'
   >;
   readonly timeline: { add(event: RunEvent): void };
   /** undefined: the controller wasn't installed from packages. */
@@ -110,7 +110,7 @@ export class Upgrades {
     const by = `the new leader ${name}, which lacks the packages. Stage them on ${host} with "shoal upgrade add FILE..."`;
     const { run } = await this.#look(upgrade.view);
     if (run === undefined) await this.#change(upgrade, { status: 'aborted', message: `Aborted by ${by}` });
-    else if (run.status === 'running') await maintenance.abort({ by });
+    else if (run.status === 'running') await maintenance.abort({ id: run.id, by });
   }
 
   async stop(): Promise<void> {
@@ -243,7 +243,7 @@ export class Upgrades {
   ): Promise<StoredUpgrade> {
     const { maintenance, host, directory, version, now } = this.#deps;
     this.#checkIdle();
-    maintenance.checkIdle({ kind: 'upgrade', params: {} });
+    maintenance.checkIdle();
     const packages = await readStagedPackages(directory);
     if (packages[0] !== undefined) checkControllers(this.#deps.roster?.members() ?? [], packages[0].version);
     const to = checkStaged(packages, { version, arch: process.arch, isPackaged: host !== undefined });
@@ -280,7 +280,7 @@ export class Upgrades {
 
   async #look({ id, startedAt }: UpgradeView): Promise<UpgradeFacts> {
     const { host, maintenance, version, now } = this.#deps;
-    const [state, run] = [await host?.state(), maintenance.view()];
+    const state = await host?.state();
     return {
       version,
       storeFormat,
@@ -288,7 +288,7 @@ export class Upgrades {
       waitedMs: performance.now() - this.#waitingSince,
       connected: this.#connected(),
       host: state?.id === id ? state : undefined,
-      run: run?.params['id'] === id ? run : undefined,
+      run: maintenance.current().find(({ params }) => params['id'] === id),
     };
   }
 

@@ -396,10 +396,12 @@ export const controllerReasons = {
   'controller-on-hold': 'failed_precondition',
   /** A system update, upgrade or restart must end first. */
   'maintenance-in-progress': 'conflict',
-  /** Maintenance can't start until the rollout in progress has ended. */
+  /** An upgrade can't start until the rollout in progress has ended. */
   'maintenance-blocked': 'conflict',
   /** No maintenance is in progress, so there is nothing to abort. */
   'maintenance-none': 'failed_precondition',
+  /** Several maintenance runs are in progress, and the request doesn't name one. */
+  'maintenance-ambiguous': 'failed_precondition',
   /** There is no such maintenance run. */
   'maintenance-unknown': 'not_found',
   /** No node is ahead of the controller, so there is nothing to decide. */

@@ -121,6 +121,7 @@ import type { SupplyReport as _shoal_v1_SupplyReport, SupplyReport__Output as _s
 import type { TaskClaim as _shoal_v1_TaskClaim, TaskClaim__Output as _shoal_v1_TaskClaim__Output } from './shoal/v1/TaskClaim.js';
 import type { TaskOrder as _shoal_v1_TaskOrder, TaskOrder__Output as _shoal_v1_TaskOrder__Output } from './shoal/v1/TaskOrder.js';
 import type { TaskOutputQuery as _shoal_v1_TaskOutputQuery, TaskOutputQuery__Output as _shoal_v1_TaskOutputQuery__Output } from './shoal/v1/TaskOutputQuery.js';
+import type { TaskProgress as _shoal_v1_TaskProgress, TaskProgress__Output as _shoal_v1_TaskProgress__Output } from './shoal/v1/TaskProgress.js';
 import type { TaskRun as _shoal_v1_TaskRun, TaskRun__Output as _shoal_v1_TaskRun__Output } from './shoal/v1/TaskRun.js';
 import type { TaskRunStored as _shoal_v1_TaskRunStored, TaskRunStored__Output as _shoal_v1_TaskRunStored__Output } from './shoal/v1/TaskRunStored.js';
 import type { TaskVerdict as _shoal_v1_TaskVerdict, TaskVerdict__Output as _shoal_v1_TaskVerdict__Output } from './shoal/v1/TaskVerdict.js';
@@ -274,6 +275,7 @@ export interface ProtoGrpcType {
       TaskClaim: MessageTypeDefinition<_shoal_v1_TaskClaim, _shoal_v1_TaskClaim__Output>
       TaskOrder: MessageTypeDefinition<_shoal_v1_TaskOrder, _shoal_v1_TaskOrder__Output>
       TaskOutputQuery: MessageTypeDefinition<_shoal_v1_TaskOutputQuery, _shoal_v1_TaskOutputQuery__Output>
+      TaskProgress: MessageTypeDefinition<_shoal_v1_TaskProgress, _shoal_v1_TaskProgress__Output>
       TaskRun: MessageTypeDefinition<_shoal_v1_TaskRun, _shoal_v1_TaskRun__Output>
       TaskRunStored: MessageTypeDefinition<_shoal_v1_TaskRunStored, _shoal_v1_TaskRunStored__Output>
       TaskVerdict: MessageTypeDefinition<_shoal_v1_TaskVerdict, _shoal_v1_TaskVerdict__Output>

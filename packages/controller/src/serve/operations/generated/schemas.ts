@@ -2020,6 +2020,11 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
       },
       cause: { type: 'string', description: 'Why it failed or was aborted; empty otherwise.' },
       failedNode: { type: 'string', description: 'The node that `cause` quotes. Absent: none.' },
+      waits: {
+        type: 'string',
+        description:
+          'The rollout or other run that it is waiting for, as a sentence. Absent: none, or it is working on a node.',
+      },
       by: { type: 'string' },
       batch: { type: 'integer', description: 'How many nodes are changed at once, after the first one.' },
       startedAt: {
@@ -6847,7 +6852,7 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
   },
   'service.control': {
     description:
-      'Follow it with `maintenance.get`. Fails with `conflict` during a rollout or other maintenance.',
+      'Follow it with `maintenance.get`. It waits for rollouts and other maintenance of related services.',
     input: {
       type: 'object',
       properties: {
@@ -9198,12 +9203,26 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
     description: '`run` is null if there has never been one. The last 20 runs are kept.',
     input: {
       type: 'object',
-      properties: { id: { type: 'integer', description: 'Default: the newest run.', minimum: 1 } },
+      properties: {
+        id: {
+          type: 'integer',
+          description: 'Default: the newest run in progress, or else the newest.',
+          minimum: 1,
+        },
+      },
       additionalProperties: false,
     },
     output: {
       type: 'object',
-      properties: { run: { anyOf: [{ $ref: '#/components/schemas/MaintenanceRun' }, { type: 'null' }] } },
+      properties: {
+        run: { anyOf: [{ $ref: '#/components/schemas/MaintenanceRun' }, { type: 'null' }] },
+        others: {
+          type: 'array',
+          items: { $ref: '#/components/schemas/MaintenanceRun' },
+          description:
+            'Without `id`: the other runs that are in progress, or have ended since the newest one started. Oldest first.',
+        },
+      },
       required: ['run'],
       additionalProperties: false,
     },
@@ -9217,6 +9236,11 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
           type: 'boolean',
           description: "Don't wait for the nodes in progress; those that are drained stay drained.",
           default: false,
+        },
+        id: {
+          type: 'integer',
+          description: 'Default: the only run in progress that the caller may stop.',
+          minimum: 1,
         },
       },
       additionalProperties: false,
@@ -9291,7 +9315,7 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
   },
   'system-update.start': {
     description:
-      'Follow it with `maintenance.get`. Fails with `conflict` during a rollout or other maintenance.',
+      'Follow it with `maintenance.get`. Fails with `conflict` if one of the hosts is already being updated.',
     input: {
       type: 'object',
       properties: {

@@ -1,8 +1,9 @@
 // Original file: shoal/v1/link.proto
 
+import type { TaskProgress as _shoal_v1_TaskProgress, TaskProgress__Output as _shoal_v1_TaskProgress__Output } from '../../shoal/v1/TaskProgress.js';
 
 /**
- * What maintenance the agent can do, and how far it is with its task.
+ * What maintenance the agent can do, and how far it is with its tasks.
  */
 export interface Tasks {
   /**
@@ -10,7 +11,7 @@ export interface Tasks {
    */
   'kinds'?: (string)[];
   /**
-   * Of the last task that this process received; empty: none, or it was withdrawn.
+   * Of `TaskOrder.task`, as this process last received it; empty: none, or it was withdrawn.
    */
   'id'?: (string);
   /**
@@ -29,10 +30,14 @@ export interface Tasks {
    * The last lines of its commands.
    */
   'output'?: (string);
+  /**
+   * The same for `TaskOrder.others`.
+   */
+  'others'?: (_shoal_v1_TaskProgress)[];
 }
 
 /**
- * What maintenance the agent can do, and how far it is with its task.
+ * What maintenance the agent can do, and how far it is with its tasks.
  */
 export interface Tasks__Output {
   /**
@@ -40,7 +45,7 @@ export interface Tasks__Output {
    */
   'kinds': (string)[];
   /**
-   * Of the last task that this process received; empty: none, or it was withdrawn.
+   * Of `TaskOrder.task`, as this process last received it; empty: none, or it was withdrawn.
    */
   'id': (string);
   /**
@@ -59,4 +64,8 @@ export interface Tasks__Output {
    * The last lines of its commands.
    */
   'output': (string);
+  /**
+   * The same for `TaskOrder.others`.
+   */
+  'others': (_shoal_v1_TaskProgress__Output)[];
 }
