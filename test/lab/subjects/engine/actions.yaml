@@ -49,12 +49,12 @@ loop/service-updates:
   a load balancer follows during its own drain and gate:
     lb: config:done start run:done drain config:done reload run:done drain:done config:done restart run:done undrain drain:done config:done reload run:done gate:failed drain drain:done config:undone restart service:undone undrain drain:done config:done reload run:done
   a local proxy gets its nodes during its own service's step:
-    toy: null
+    toy: proxy.db.members:done config:done start run:done drain drain:done slow(sh) proxy.db.members:done slow:done config:done reload run:done undrain drain:done proxy.db.members:done
   a service that fails with the new members doesn't keep them from a load balancer:
     toy: config:done start run:done picky(test) picky:failed picky:undone service:undone
     lb: config:done start run:done config:done reload run:done
   what a killed agent has left of a side attempt is applied again:
-    lb: null
+    lb: config:done start run:done config:done reload run:done
 attempt/gate:
   "who holds the port may answer well: a process that gives up on it fails":
     web: start run:done health:failed drain stop undrain
@@ -126,7 +126,7 @@ attempt/superseded:
   what only waits for something ends, what changes something goes on to its end:
     toy: config:done start run:done drain drain:done slow(node) slow:done slow(mv) slow:undone service:undone undrain drain:done drain drain:done slow(node) slow:done port:undone slow(mv) slow:undone service:undone undrain drain:done
   a third manifest is converged to once the second one is taken back:
-    toy: null
+    toy: config:done start run:done drain drain:done config:done reload run:done config:undone reload service:undone undrain drain:done drain drain:done config:done reload run:done undrain drain:done
   an offer that would not be acted upon interrupts nothing:
     toy: config:done start run:done config:failed drain drain:done config:done reload run:done undrain drain:done gate:done config:failed
   a download that never ends is left:
@@ -154,10 +154,6 @@ attempt/verify-rollback:
   a rollback lasts until the old version works, or until a repair arrives:
     toy: damage(sh) damage:done config:done start run:done damage(sh) damage:done config:done reload run:done health:failed config:undone damage(true) damage:undone reload service:undone damage(sh) damage:done config:done reload run:done health:failed config:undone damage(true) damage:undone reload service:undone damage(sh) damage:done config:done reload run:done
 certificates/certificates:
-  nginx-lb serves each version that it accepts:
-    lb: null
-  haproxy serves each version that it accepts:
-    lb: null
   a refused certificate does not hold back the others that came with it:
     writer: out:done out:failed out:done out:failed out:done out:done out:done
   an expired version does not replace a valid one:
@@ -166,7 +162,7 @@ certificates/certificates:
     writer: out:done out:done out:done health:failed out:undone
   no rollback restores an expired version:
     writer: out:done first(cp) first:done out:done peer(false) out:done out:done out:done out:done new(false) new:failed new:undone
-    other: null
+    other: out(true) out:done first(cp) first:done out:done peer(false) peer:failed peer:undone out:undone out:done peer(false) peer:failed peer:undone out:undone
   a refused CRL is reported, and does not hold back the members:
     writer: out:done out:failed out:done out:done
   templates get the parts of a certificate, but no output shows its key:
@@ -217,7 +213,7 @@ drain/drain:
     lb: config:done start run:done config:done reload run:done
   a load balancer on the same node hears of the draining before the service goes:
     lb: config:done start run:done config:done reload run:done config:done reload run:done config:done reload run:done config:done reload run:done
-    toy: null
+    toy: config:done start run:done drain drain:done config:done reload run:done undrain drain:done
 drain/hand-over:
   a service hands over before a restart and before its removal, and can refuse:
     toy: config:done start run:done hand-over(sh) hand-over:done drain drain:done config:done reload run:done undrain drain:done hand-over(sh) config:failed hand-over(sh) remove:failed hand-over(sh) hand-over:done drain drain:done stop remove:done undrain
@@ -286,11 +282,6 @@ drift/drift:
     toy: members:done config:done start run:done
   a host at rest is looked at without running anything:
     toy: marker:done config:done start run:done
-follow/follow:
-  nginx-lb takes up a certificate that is renewed in place:
-    lb: null
-  haproxy takes up a certificate that is renewed in place:
-    lb: null
 loop/restart-scheduler:
   changed members restart a service in its turn, and what need not wait does not:
     toy: config:done start run:done drain drain:done config:done reload run:done undrain drain:done drain drain:done config:done reload run:done undrain drain:done
@@ -323,7 +314,7 @@ written/written:
   a change keeps a private copy of an edited file, and of no other:
     app: plain:done open:done closed:done plain:done open:done plain:done open:done
   so does a repair:
-    app: null
+    app: plain:done open:done closed:done plain:done
   the first copy and the nine newest stay:
     app: plain:done open:done closed:done plain:done open:done plain:done open:done plain:done open:done plain:done open:done plain:done open:done plain:done open:done plain:done open:done plain:done open:done plain:done open:done plain:done open:done plain:done open:done plain:done open:done
   a removal leaves no secret, also in copies, and can be undone:

@@ -10,8 +10,14 @@ import { parse, stringify } from 'yaml';
 // Runs tests of the converger, and compares what it does to each service with actions.yaml. Arguments select files.
 // After an intended change, `--record` runs them twice and rewrites their part of the recording.
 
-/** Actions by test and service. Null: they differ from run to run. */
-type Sequences = Record<string, Record<string, string | null>>;
+/** Actions by test and service. */
+type Sequences = Record<string, Record<string, string>>;
+
+/**
+ * These tests stop the agent in the middle of an update, so what the next agent undoes depends on the moment. The file
+ * follow/follow isn't recorded at all: it replaces certificates while the agent polls them, so the reloads vary.
+ */
+const notRecorded = /serves each version that it accepts$/;
 
 const root = join(import.meta.dirname, '../../../../..');
 const path = join(root, 'test/lab/subjects/engine/actions.yaml');
@@ -34,6 +40,7 @@ async function play(t: Test, file: string): Promise<Sequences> {
   const sequences: Sequences = {};
   for (const line of readFileSync(log, 'utf8').split('\n').filter(Boolean)) {
     const [test, service, action] = JSON.parse(line) as [string, string, string];
+    if (notRecorded.test(test)) continue;
     const before = sequences[test]?.[service];
     sequences[test] = { ...sequences[test], [service]: before ? `${before} ${action}` : action };
   }
@@ -42,15 +49,12 @@ async function play(t: Test, file: string): Promise<Sequences> {
 
 async function record(t: Test, file: string): Promise<void> {
   const [first, second] = [await play(t, file), await play(t, file)];
-  for (const [test, services] of Object.entries(first))
-    for (const service of Object.keys({ ...services, ...second[test] }))
-      if (services[service] !== second[test]?.[service] || recorded[file]?.[test]?.[service] === null)
-        services[service] = null;
+  if (!t.strictSame(second, first, 'both runs do the same')) return;
   recorded[file] = first;
   writeFileSync(path, stringify(recorded, { lineWidth: 0 }));
 }
 
-const counts = { compared: 0, varying: 0 };
+let compared = 0;
 
 /** These tests run in real time, where a slow machine can merge two changes. So a file that differs gets up to three runs. */
 async function compare(t: Test, file: string): Promise<void> {
@@ -58,8 +62,7 @@ async function compare(t: Test, file: string): Promise<void> {
   for (const [test, services] of Object.entries(recorded[file] ?? {})) {
     for (const service of Object.keys({ ...services, ...runs[0]?.[test] })) {
       const wanted = services[service];
-      counts[wanted === null ? 'varying' : 'compared'] += 1;
-      if (wanted === null) continue;
+      compared += 1;
       const same = () => runs.find((run) => run[test]?.[service] === wanted);
       while (!same() && runs.length < 3) runs.push(await play(t, file));
       t.strictSame(
@@ -81,5 +84,4 @@ await Promise.all(
     t.test(file, { timeout: 1_200_000 }, (t) => (values.record ? record : compare)(t, file)),
   ),
 );
-if (!values.record)
-  t.comment(`${counts.compared} sequences compared; ${counts.varying} vary from run to run`);
+if (!values.record) t.comment(`${compared} sequences compared`);

@@ -101,7 +101,8 @@ t.test('a third manifest is converged to once the second one is taken back', asy
   await change(s, 1, [s.service('one')]);
   s.host.offer(manifestOf(2, s.service('two', { healthPath: '/healthz/none' })));
   await until('it to wait', () => s.host.converger.report().state === 'GATING');
-  const report = await s.host.converge(manifestOf(3, s.service('three')));
+  // Whether there is any traffic to compare with would depend on how long the rollback took.
+  const report = await change(s, 3, [s.service('three')], { observeMs: 0 });
   t.match(report, { runningRevision: 3, failedHash: '' });
   t.equal(await fetchText(s.url), 'three');
 });
