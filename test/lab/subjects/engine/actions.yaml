@@ -291,7 +291,7 @@ loop/retry-schedule:
     toy: get:failed get:undone get:failed get:undone get:done config:done start run:done
   what fails for a reason that lasts is not:
     toy: get:failed get:undone
-  "an offer ends the wait: the same one tries now, another one takes its place":
+  "an offer ends the wait: a later request for the same tries now, another one takes its place":
     toy: get:failed get:undone get:failed get:undone get:done config:done start run:done
   a part keeps waiting while another is applied, until it has a higher attempt:
     toy: get:failed get:undone get:done config:done start run:done

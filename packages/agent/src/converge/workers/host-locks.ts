@@ -7,7 +7,7 @@ import { Lock } from './lock.js';
 // Locks are taken in this order, so they can't deadlock:
 //
 // 1. The loop, which gives a service to one part of an offer at a time. Only parts claim ports, paths and units.
-// 2. Workers. A part reserves those of its own services first. It then waits only briefly for any other.
+// 2. Workers. A part gets those of all its services before it begins, and never another one.
 // 3. One of the locks below, or a slot, for the time of one step.
 // 4. systemd's reload, or the state file.
 

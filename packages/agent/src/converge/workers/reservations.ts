@@ -61,17 +61,18 @@ export class Reservations {
     isHalfChanged: (service: string) => boolean,
     work: () => Promise<T>,
   ): Promise<T> {
+    await Promise.all(
+      services.map(async (name) => {
+        await this.#workers.of(name).reserve();
+        this.#names.add(name);
+        if (isHalfChanged(name)) await this.#workers.of(name).enter('locked');
+      }),
+    );
     try {
-      await Promise.all(
-        services.map(async (name) => {
-          await this.#workers.of(name).reserve();
-          this.#names.add(name);
-          if (isHalfChanged(name)) await this.#workers.of(name).enter('locked');
-        }),
-      );
       return await work();
     } finally {
-      for (const name of this.names) this.#release(name);
+      this.#names.clear();
+      for (const name of services) this.#workers.of(name).release();
     }
   }
 
@@ -102,11 +103,5 @@ export class Reservations {
     if (!this.has(service)) return;
     if (isProxyMembersStep(step)) this.#proxyLists.set(service, [...this.proxyLists(service), step]);
     if (this.#proxyLists.has(service)) this.#workers.of(service).catchUp();
-  }
-
-  #release(service: string): void {
-    this.#names.delete(service);
-    this.#proxyLists.delete(service);
-    this.#workers.of(service).release();
   }
 }
