@@ -246,7 +246,7 @@ test('operators control a service, and run its actions', async (t) => {
     t.ok(output.length < 2000);
   });
 
-  await t.test('a restart waits for the service's rollout', async (t) => {
+  await t.test("a restart waits for the service's rollout", async (t) => {
     await apply('three', '--detach');
     t.match(await said('service', 'restart', 'app', '--detach'), /waiting for the rollout of revision \d+/);
   });
