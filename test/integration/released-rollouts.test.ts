@@ -69,7 +69,7 @@ for (const [state, release] of Object.entries(states)) {
       for (const { name, desired, running } of connected.nodes)
         t.hasStrict(
           await get(`/nodes/${name}`),
-          { desired: { hash: desired.hash }, running: { hash: running.hash } },
+          { desired: { hash: desired?.hash }, running: { hash: running?.hash } },
           `the hashes of ${name}`,
         );
       const { uploads } = answers['/uploads'];

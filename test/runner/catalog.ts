@@ -63,7 +63,7 @@ export const groups: ReadonlyMap<string, readonly string[]> = new Map([
     'model',
     [
       ...['subjects/teams/', 'subjects/engine/', 'converge/drift.', 'changes/service-releases.'],
-      ...['sim/teams-histories.', 'attempt/engine-histories.'],
+      ...['sim/teams-histories.', 'attempt/engine-histories.', 'apps/apps-stop.', 'upkeep/beside-rollouts.'],
     ],
   ],
   [
