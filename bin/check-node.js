@@ -1,6 +1,5 @@
-const [major = 0, minor = 0] = process.versions.node.split('.').map(Number);
-if (major < 20 || (major === 20 && minor < 20)) {
-  process.stderr.write(`Shoal needs Node 20.20 or newer; this is ${process.versions.node}.\n`);
+if (Number.parseInt(process.versions.node, 10) < 26) {
+  process.stderr.write(`Shoal needs Node 26 or newer; this is ${process.versions.node}.\n`);
   process.exit(1);
 }
 if (process.platform === 'win32') {

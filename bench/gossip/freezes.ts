@@ -14,7 +14,7 @@ export function planFreezes(seed: number, members: readonly number[], durationMs
   return members
     .flatMap((member) => {
       const freezes: Freeze[] = [];
-      for (let at = chance() * 7000; ; ) {
+      for (let at = chance() * 7000; ;) {
         const until = at + 1000 + chance() * 7000;
         if (until > durationMs) return freezes;
         freezes.push({ member, from: at, until });

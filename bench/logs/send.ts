@@ -32,7 +32,7 @@ export async function spoolText(textPath: string, startAt: number): Promise<Spoo
   const [input, output] = [await open(textPath), await open(path, 'w')];
   const buffer = Buffer.allocUnsafe(blockBytes);
   const batches: Spool['batches'][number][] = [];
-  for (let position = 0; ; ) {
+  for (let position = 0; ;) {
     const read = buffer.subarray(0, (await input.read(buffer, 0, blockBytes, position)).bytesRead);
     const text = read.subarray(0, read.lastIndexOf(0x0a) + 1);
     if (text.length === 0) break;

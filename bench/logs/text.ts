@@ -41,7 +41,7 @@ export async function writeText(path: string, bytes: number, startAt: number, se
   const request = requests(seed);
   let lines = 0;
   function* pieces(): Generator<string> {
-    for (let written = 0, rare = 0; written < bytes; ) {
+    for (let written = 0, rare = 0; written < bytes;) {
       const time = `${new Date(timeOfLine(startAt, lines)).toISOString().slice(0, 19)}+00:00`;
       const isRare = written >= (bytes * rare) / rareLines;
       const piece = Array.from({ length: linesPerSecond }, (_, index) =>

@@ -8,8 +8,8 @@ import { execFileSync } from 'node:child_process';
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { SyntaxKind } from 'typescript/unstable/ast';
-import { API, SymbolFlags } from 'typescript/unstable/sync';
+import { SyntaxKind } from 'typescript/ast';
+import { API, SymbolFlags } from 'typescript/sync';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
 const project = join(root, 'packages/common/tsconfig.json');
@@ -189,7 +189,9 @@ function placeOf(node) {
 function generate() {
   const api = new API({ cwd: root });
   try {
-    const { program, checker } = api.updateSnapshot({ openProjects: [project] }).getProject(project);
+    const { program, checker } = api
+      .createSnapshot({ openProjects: [project] })
+      .getConfiguredProject(project);
     const find = (file, name) =>
       program.getSourceFile(join(source, file)).statements.find((statement) => statement.name?.text === name);
     const converter = new Converter(checker);
@@ -246,7 +248,8 @@ ${body}`;
 /** Readable, and the same as `npm run format` makes it. */
 function formatted(input) {
   const biome = join(root, 'node_modules/.bin/biome');
-  return execFileSync(biome, ['format', `--stdin-file-path=${target}`], {
+  // Not the target's path: Biome leaves what .ignore lists as it is.
+  return execFileSync(biome, ['format', '--stdin-file-path=schemas.ts'], {
     cwd: root,
     input,
     encoding: 'utf8',

@@ -22,7 +22,7 @@ export async function bundle({ entry, outfile, version, external = [], separate 
     outfile,
     bundle: true,
     platform: 'node',
-    target: 'node20.20',
+    target: 'node26',
     format: 'cjs',
     // Names stay readable in stack traces; white space and syntax are what takes the room.
     minifyWhitespace: true,

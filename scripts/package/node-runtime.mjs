@@ -40,11 +40,11 @@ export function runtimeDirectory(version) {
 /**
  * Fetches a Node.js from the npm registry unless an earlier call did.
  *
- * @param {string} version - exact, or a major version for its newest release
- * @param {string} [expected] - the package's integrity; without it npm compares with what the registry states
+ * @param {string} version - exact
+ * @param {string} expected - the package's integrity
  * @returns the directory that holds `bin/node` and `LICENSE`
  */
-export function fetchNode(version, expected) {
+function fetchNode(version, expected) {
   const directory = runtimeDirectory(version);
   if (existsSync(join(directory, 'bin/node'))) return directory;
   mkdirSync(cache, { recursive: true });
@@ -54,7 +54,7 @@ export function fetchNode(version, expected) {
     console.error(`Fetching ${name} ...`);
     const archive = join(work, pack(name, work));
     const found = `sha512-${createHash('sha512').update(readFileSync(archive)).digest('base64')}`;
-    if (expected !== undefined && found !== expected) {
+    if (found !== expected) {
       throw new Error(`${name} is not the expected package: its integrity is ${found}, not ${expected}`);
     }
     execFileSync('tar', ['-xzf', archive, '-C', work, 'package/bin/node', 'package/LICENSE']);

@@ -39,7 +39,7 @@ export async function transpile(root, folders = packages) {
         .map((path) => join(sources, path)),
       outbase: sources,
       outdir: join(root, folder, 'dist'),
-      target: 'node20.20',
+      target: 'node26',
       logLevel: 'silent',
     });
     writeFileSync(recordFile(root, folder), record);

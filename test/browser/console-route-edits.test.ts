@@ -8,10 +8,7 @@ interface Editor {
   edits(): ValueEdit[];
 }
 type Change =
-  | `${'add' | 'remove'}Route`
-  | `${'set' | 'remove'}${'Password' | 'Login'}`
-  | 'addHost'
-  | 'convertToHost';
+  `${'add' | 'remove'}Route` | `${'set' | 'remove'}${'Password' | 'Login'}` | 'addHost' | 'convertToHost';
 type Logic = Record<Change, (editor: Editor, ...input: unknown[]) => void> & {
   BalancerEditor: new (name: string, service: object) => Editor;
 };

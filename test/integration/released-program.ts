@@ -47,7 +47,7 @@ export async function releasedProgram(commit: string): Promise<string> {
     outExtension: { '.js': '.cjs' },
     bundle: true,
     platform: 'node',
-    target: 'node20.20',
+    target: 'node26',
     external: ['lmdb'],
     plugins: [ownSources(share)],
     define: {
@@ -85,9 +85,10 @@ function ownSources(sources: string): Plugin {
         const compiled: string = target.default.replace('*', rest.join('/'));
         return { path: join(folder, compiled.replace('dist', 'src').replace(/js$/, 'ts')) };
       });
+      // Releases import two modules that tar 8 has merged.
       onResolve({ filter: /^[^./]/ }, ({ path, kind, resolveDir }) =>
         resolveDir.startsWith(sources)
-          ? resolve(path, {
+          ? resolve(path.replace(/^tar\/(header|pax)$/, 'tar/core'), {
               kind,
               resolveDir: resolveDir.replace(sources, root).replace(/\/src\b(?!.*\/packages\/).*/, ''),
             })

@@ -45,7 +45,7 @@ export function headersOf({ head }: Answer, name: 'location' | 'set-cookie'): st
 /** The content of the chunks; undefined until the last one has arrived. */
 function readChunks(bytes: Buffer, start: number): string | undefined {
   const parts: Buffer[] = [];
-  for (let at = start; ; ) {
+  for (let at = start; ;) {
     const lineEnd = bytes.indexOf('\r\n', at);
     if (lineEnd < 0) return undefined;
     const size = Number.parseInt(bytes.toString('latin1', at, lineEnd), 16);

@@ -1,6 +1,8 @@
-import { createPublicKey, type JsonWebKey, verify } from 'node:crypto';
+import { createPublicKey, verify, type webcrypto } from 'node:crypto';
 import { Browser } from './browser.js';
 import type { LoginOptions } from './report.js';
+
+type Key = webcrypto.JsonWebKey & { readonly kid?: string };
 
 const decoded = <T>(part: string): T => JSON.parse(Buffer.from(part, 'base64url').toString()) as T;
 
@@ -10,7 +12,7 @@ export class Validator {
   checks = 0;
   refused = 0;
   readonly #options: LoginOptions;
-  #cached: { readonly until: number; readonly keys: Promise<JsonWebKey[]> } | undefined;
+  #cached: { readonly until: number; readonly keys: Promise<Key[]> } | undefined;
 
   constructor(options: LoginOptions) {
     this.#options = options;
@@ -36,14 +38,14 @@ export class Validator {
     return 'refused';
   }
 
-  #keys(): Promise<JsonWebKey[]> {
+  #keys(): Promise<Key[]> {
     if (this.#cached !== undefined && Date.now() < this.#cached.until) return this.#cached.keys;
     const { realm, cacheSeconds = 300 } = this.#options;
     const keys = new Browser(this.#options)
       .open(`/realms/${realm}/protocol/openid-connect/certs`)
       .then(({ status, body }) => {
         if (status !== 200) throw new Error(`keys: status ${status}`);
-        return (JSON.parse(body) as { keys: JsonWebKey[] }).keys;
+        return (JSON.parse(body) as { keys: Key[] }).keys;
       });
     keys.catch(() => {
       this.#cached = undefined;

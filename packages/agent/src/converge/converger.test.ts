@@ -132,7 +132,11 @@ t.test('what never becomes healthy is undone and the old configuration serves on
   t.notOk(existsSync(join(directory, 'ran')));
   const undone = host.events.filter(({ kind }) => kind === 'undone').map(({ step }) => step);
   t.same(undone, ['config', 'exec', 'inside', 'made', 'service']);
-  t.same(readdirSync(join(host.dataDir, 'converge'), { recursive: true }), ['side-attempts', 'state.json', 'state.json.copy']);
+  t.same(readdirSync(join(host.dataDir, 'converge'), { recursive: true }), [
+    'side-attempts',
+    'state.json',
+    'state.json.copy',
+  ]);
   t.same(
     readdirSync(directory).filter((name) => name.startsWith('.shoal')),
     [],

@@ -51,7 +51,7 @@ export class ClaimListener {
     const server = createServer((socket) => {
       socket.on('error', () => socket.destroy());
       socket.setTimeout(silentMs, () => socket.destroy());
-      socket.once('data', (first) => this.serve(socket, first) || socket.destroy());
+      socket.once('data', (first: Buffer) => this.serve(socket, first) || socket.destroy());
     });
     server.maxConnections = maxConnections;
     server.on('error', ({ message }) => {

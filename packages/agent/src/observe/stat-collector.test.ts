@@ -23,7 +23,7 @@ function openSpool<T>(directory: string, maxBytes: number = 1024 * 1024): Promis
 /** All requests of the samples that could be sent. */
 async function requestsIn(spool: Spool<SpooledSample>): Promise<number> {
   let sum = 0;
-  for (let after = 0; after < spool.durable; ) {
+  for (let after = 0; after < spool.durable;) {
     const records = await spool.read(after);
     const { samples = [] } = statBatch(spool.id, records);
     const counts = samples.flatMap(({ traffic = [] }) => traffic.flatMap((slot) => slot.counts ?? []));

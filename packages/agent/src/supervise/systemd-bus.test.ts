@@ -49,7 +49,7 @@ async function serving(t: Test, reply: (serial: number) => Buffer, welcome = 'OK
         setTimeout(() => socket.write(welcome), busyMs);
       }
       const answers: Buffer[] = [];
-      for (let length = isIn ? messageLength(received) : undefined; length !== undefined; ) {
+      for (let length = isIn ? messageLength(received) : undefined; length !== undefined;) {
         if (received.length < length) break;
         answers.push(reply(received.readUInt32LE(8)));
         received = received.subarray(length);

@@ -21,9 +21,7 @@ interface TargetOptions {
 
 /** Where credentials come from. A file of undefined: the usual places. */
 export type Source =
-  | { readonly file: string | undefined }
-  | { readonly context: string }
-  | { readonly token: string };
+  { readonly file: string | undefined } | { readonly context: string } | { readonly token: string };
 
 function chosenSource({ credentials, context }: CredentialFlags, env: NodeJS.ProcessEnv): Source | undefined {
   const { SHOAL_CREDENTIALS: file, SHOAL_TOKEN: token, SHOAL_SERVER: server, SHOAL_CONTEXT: name } = env;

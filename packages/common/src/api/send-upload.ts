@@ -35,7 +35,7 @@ export async function sendUpload(
 ): Promise<OperationOutput<'upload.add'>> {
   const upload = { service, sha256, bytes };
   let { offset } = await call('upload.write', upload);
-  for (let failures = 0; ; ) {
+  for (let failures = 0; ;) {
     try {
       if (failures > 0) ({ offset } = await call('upload.write', upload));
       onProgress(offset, bytes);

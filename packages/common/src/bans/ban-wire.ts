@@ -6,8 +6,7 @@ import { banLimits, isBannable } from './ban-rules.js';
 
 /** Records, or a member's summary of its list. */
 export type BanMessage =
-  | { readonly records: readonly BanRecord[] }
-  | { readonly from: string; readonly digest: string };
+  { readonly records: readonly BanRecord[] } | { readonly from: string; readonly digest: string };
 
 type Row = readonly [string, number, number, number, boolean, string, string];
 

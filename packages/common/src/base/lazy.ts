@@ -61,9 +61,10 @@ export function loadSemver(): typeof import('semver') {
   return semver as typeof import('semver');
 }
 
-/** The tar library's headers, loaded at first use. */
-export function loadTar(): typeof import('tar/header') & typeof import('tar/pax') {
-  if (typeof require === 'function') return { ...require('tar/header'), ...require('tar/pax') };
-  const load = createRequire(import.meta.url);
-  return { ...load('tar/header'), ...load('tar/pax') };
+let tar: typeof import('tar/core') | undefined;
+
+/** The tar library without its file system code, loaded at first use. */
+export function loadTar(): typeof import('tar/core') {
+  tar ??= typeof require === 'function' ? require('tar/core') : createRequire(import.meta.url)('tar/core');
+  return tar as typeof import('tar/core');
 }

@@ -1,7 +1,7 @@
 import { readFile, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { credentials } from '@grpc/grpc-js';
-import { fromServiceError, services as proto, ShoalError } from '@shoal/common';
+import { controllerChannelOptions, fromServiceError, services as proto, ShoalError } from '@shoal/common';
 import t from 'tap';
 import { type ControllerOptions, startController } from '../controller.js';
 import { admin, agents, fixture, options, start } from '../controller.test.support.js';
@@ -54,23 +54,25 @@ t.test('access for operators, nodes and hosts without a certificate', async (t) 
       );
     });
   const { Operations, Link } = proto();
-  t.same(await call(new Operations(addresses.grpc, credentials.createSsl(ca, key, certificate))), {
+  const connection = (...pems: Parameters<typeof credentials.createSsl>) =>
+    [addresses.grpc, credentials.createSsl(...pems), controllerChannelOptions] as const;
+  t.same(await call(new Operations(...connection(ca, key, certificate))), {
     name: 'admin',
     role: 'admin',
   });
-  t.match(await call(new Operations(addresses.grpc, credentials.createSsl(ca))), { code: 'unauthenticated' });
+  t.match(await call(new Operations(...connection(ca))), { code: 'unauthenticated' });
   const [a] = (await agents(t, controller, ['a'])) as [FakeAgent];
   const node = [a.identity.caPem, a.identity.keyPem, a.identity.certificatePem].map((pem) =>
     Buffer.from(pem),
   );
-  t.match(await call(new Operations(addresses.grpc, credentials.createSsl(node[0], node[1], node[2]))), {
+  t.match(await call(new Operations(...connection(node[0], node[1], node[2]))), {
     code: 'permission_denied',
   });
-  const link = new Link(addresses.grpc, credentials.createSsl(ca, key, certificate));
+  const link = new Link(...connection(ca, key, certificate));
   t.teardown(() => link.close());
   const refused = await new Promise((resolve) => link.Control().on('error', resolve));
   t.match(fromServiceError(refused), { code: 'permission_denied', message: /Only nodes can/ });
-  const stranger = new Link(addresses.grpc, credentials.createSsl(ca));
+  const stranger = new Link(...connection(ca));
   t.teardown(() => stranger.close());
   const answers = await Promise.all([
     new Promise((resolve) => stranger.FindPackages({ name: 'nginx' }, resolve)),

@@ -83,7 +83,7 @@ test('an entry point that takes too long or too much memory has failed', async (
       memory: 1 << 30,
       open: () => {
         let busy = 0;
-        for (const until = process.cpuUsage().user + 220_000; process.cpuUsage().user < until; ) {
+        for (const until = process.cpuUsage().user + 220_000; process.cpuUsage().user < until;) {
           for (let i = 0; i < 100_000; i++) busy += i % 7;
         }
         return `done ${busy > 0}`;

@@ -8,7 +8,7 @@ const MAX_MS = 10_000;
 function reduce<T>(items: readonly T[], keeps: (items: readonly T[]) => boolean): readonly T[] {
   let left = items;
   for (let size = Math.ceil(left.length / 2); size >= 1; size = size === 1 ? 0 : Math.ceil(size / 2)) {
-    for (let at = 0; at < left.length; ) {
+    for (let at = 0; at < left.length;) {
       const shorter = [...left.slice(0, at), ...left.slice(at + size)];
       if (keeps(shorter)) left = shorter;
       else at += size;

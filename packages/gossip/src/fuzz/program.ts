@@ -26,7 +26,7 @@ export function encodeProgram(steps: readonly Step[]): Uint8Array {
 export function decodeProgram(bytes: Uint8Array): Step[] {
   const steps: Step[] = [];
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
-  for (let at = 0; at + HEAD_BYTES <= bytes.length; ) {
+  for (let at = 0; at + HEAD_BYTES <= bytes.length;) {
     const length = view.getUint32(at + 1);
     const start = at + HEAD_BYTES;
     steps.push({ op: view.getUint8(at) % 6, body: bytes.subarray(start, start + length) });

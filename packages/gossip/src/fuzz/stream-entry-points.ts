@@ -16,7 +16,7 @@ function chunksOf(bytes: Uint8Array): Uint8Array[] {
   const dice = new Dice(crc32(bytes));
   const most = dice.pick([2, 16, 300, 4096, 65_536]);
   const chunks: Uint8Array[] = [];
-  for (let at = 0; at < bytes.length; ) {
+  for (let at = 0; at < bytes.length;) {
     const end = at + 1 + dice.below(Math.max(most, bytes.length >> 10));
     chunks.push(bytes.subarray(at, end));
     at = end;

@@ -209,7 +209,7 @@ test('datagrams of garbage are counted, logged now and then, and never hurt', as
 async function talk(gossip: Gossip, bytes: Buffer): Promise<Buffer> {
   const socket = connect(gossip.self.port, gossip.self.address);
   const chunks: Buffer[] = [];
-  socket.on('data', (chunk) => chunks.push(chunk));
+  socket.on('data', (chunk: Buffer) => chunks.push(chunk));
   socket.on('error', () => undefined);
   socket.write(bytes);
   await once(socket, 'close');

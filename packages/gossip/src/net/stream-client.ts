@@ -77,7 +77,7 @@ export class StreamClient {
       this.#traffic.streamBytesOut += wrapped.length;
       socket.write(wrapped);
       const reader = new StreamReader(this.#envelope, false);
-      socket.on('data', (chunk) => {
+      socket.on('data', (chunk: Buffer) => {
         this.#traffic.streamBytesIn += chunk.length;
         try {
           const reply = reader.push(chunk);

@@ -95,9 +95,9 @@ export class StreamServer {
     socket.on('end', () => {
       if (!socket.writableEnded) socket.end();
     });
-    socket.once('data', (first) => {
+    socket.once('data', (first: Buffer) => {
       if (this.#options.otherProtocol?.(socket, first)) return;
-      socket.on('data', (chunk) => this.#read(stream, chunk));
+      socket.on('data', (chunk: Buffer) => this.#read(stream, chunk));
       this.#read(stream, first);
     });
     if (this.#accepted.size > this.#limits.streams) this.#refuseOldest('too many at a time');

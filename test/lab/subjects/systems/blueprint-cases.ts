@@ -40,16 +40,7 @@ export const casePackages: readonly string[] = [
 
 /** A host of these cases. */
 export type HostName =
-  | 'edge'
-  | 'gateway'
-  | 'legacy'
-  | 'nameserver'
-  | 'store'
-  | 'cache'
-  | 'box'
-  | 'registry'
-  | 'db'
-  | 'id';
+  'edge' | 'gateway' | 'legacy' | 'nameserver' | 'store' | 'cache' | 'box' | 'registry' | 'db' | 'id';
 
 /** The client's host, its command, and a part of the answer. */
 export type Client = readonly [host: string, command: string, expected: string];

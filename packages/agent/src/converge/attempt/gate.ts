@@ -141,7 +141,7 @@ export async function requireSameProcess(
   if (!supervised) return;
   let now = await supervisor.status(service.process);
   // The cause of an end is only known once the unit has been cleaned up.
-  for (const end = clock.elapsed() + cleanupMs; now.isStopping && clock.elapsed() < end; ) {
+  for (const end = clock.elapsed() + cleanupMs; now.isStopping && clock.elapsed() < end;) {
     await clock.sleep(100);
     now = await supervisor.status(service.process);
   }

@@ -26,7 +26,7 @@ export async function observeCommand(
   progress.event(name, gateStep, 'started', `watching its health command for ${time}`);
   const first = await supervisor.status(service.process);
   const end = clock.elapsed() + observeMs;
-  for (let misses = 0; misses > 0 || clock.elapsed() < end; ) {
+  for (let misses = 0; misses > 0 || clock.elapsed() < end;) {
     await clock.sleep(lookMs, signals.wakes);
     throwIfStopped(signals);
     const health = await workers.withFiles([name], 'inspect', async () => {

@@ -194,7 +194,7 @@ async function checkBackends(
   before: Backends,
   { host, signals }: Deps,
 ): Promise<CodedText | undefined> {
-  for (const end = host.clock.elapsed() + 2 * retryForMs.usual; ; ) {
+  for (const end = host.clock.elapsed() + 2 * retryForMs.usual; ;) {
     const after = await readBackends(metrics);
     const lost: string[] = [];
     for (const address of lostBackends(before, after).slice(0, atOnce)) {

@@ -51,7 +51,7 @@ export async function runBeforeRollout(
 
 async function claim(run: RunName, version: string, attempt: AttemptContext): Promise<TaskVerdict__Output> {
   const { host, signals, progress, tasks } = attempt;
-  for (let shown = ''; ; ) {
+  for (let shown = ''; ;) {
     throwIfStopped(signals);
     const answer = await tasks.claim({ ...run, version }).catch((thrown: unknown) => ({
       verdict: 'wait',
@@ -108,7 +108,7 @@ async function follow(name: RunName, attempt: AttemptContext): Promise<string> {
 /** All that the node still has, because the error may be before the `recorded` end. */
 async function keptLines(name: RunName, { tasks }: AttemptContext, recorded: string[]): Promise<string[]> {
   let text = '';
-  for (let offset = 0; ; ) {
+  for (let offset = 0; ;) {
     const part = await tasks.liveOutput(name, offset);
     if (part === undefined || part.next <= offset) return text === '' ? recorded : linesOf(text);
     [text, offset] = [text + part.text, part.next];

@@ -74,7 +74,7 @@ export async function resolveDirectory(directory: string, path: string): Promise
   const rest = parts(directory);
   let at = '/';
   const archives = new Set<string>();
-  for (let links = 0; ; ) {
+  for (let links = 0; ;) {
     const part = rest.shift();
     if (part === undefined) break;
     const next = part === '..' ? dirname(at) : join(at, part);

@@ -77,20 +77,23 @@ t.test('what fails for a reason that lasts is not', async (t) => {
   t.match(await scene.host.converge(scene.manifest(1)), { state: 'FAILED', retry: null });
 });
 
-t.test('an offer ends the wait: a later request for the same tries now, another one takes its place', async (t) => {
-  const scene = await sceneOf(t, 18264, patient);
-  const { host } = scene;
-  const waits = () => until('the node to wait', () => host.converger.report().retry);
-  host.offer(scene.manifest(1));
-  await waits();
-  t.match(await host.converge(manifestOf(2)), { state: 'IDLE', runningRevision: 2, retry: null });
-  host.offer(scene.manifest(3));
-  await waits();
-  scene.status = 200;
-  host.offer(scene.manifest(3), true);
-  await until('it to run', () => host.converger.report().state === 'IDLE');
-  t.match(host.converger.report(), { runningRevision: 3, retry: null });
-});
+t.test(
+  'an offer ends the wait: a later request for the same tries now, another one takes its place',
+  async (t) => {
+    const scene = await sceneOf(t, 18264, patient);
+    const { host } = scene;
+    const waits = () => until('the node to wait', () => host.converger.report().retry);
+    host.offer(scene.manifest(1));
+    await waits();
+    t.match(await host.converge(manifestOf(2)), { state: 'IDLE', runningRevision: 2, retry: null });
+    host.offer(scene.manifest(3));
+    await waits();
+    scene.status = 200;
+    host.offer(scene.manifest(3), true);
+    await until('it to run', () => host.converger.report().state === 'IDLE');
+    t.match(host.converger.report(), { runningRevision: 3, retry: null });
+  },
+);
 
 t.test('a part keeps waiting while another is applied, until it has a higher attempt', async (t) => {
   const scene = await sceneOf(t, 18266, patient);

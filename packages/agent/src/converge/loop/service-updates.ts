@@ -95,7 +95,7 @@ export class ServiceUpdates {
         .withExpired()
         .map(({ digest }) => `#${digest}`)
         .join();
-    for (let before = ''; before !== digests(); ) {
+    for (let before = ''; before !== digests();) {
       before = digests();
       const expired = supply.services
         .withExpired()

@@ -47,7 +47,7 @@ export class PageLoader {
     );
     const assets: Asset[] = [];
     const named = new Set(links.map(([path]) => withoutQuery(path)));
-    for (const end = performance.now() + assetsMs; needed.length > 0 && performance.now() < end; ) {
+    for (const end = performance.now() + assetsMs; needed.length > 0 && performance.now() < end;) {
       const loading = needed.splice(0, atOnce).map(async ({ url, kind, path }): Promise<Asset> => {
         const first = await this.#load({ ...question, path }, kind);
         const moved = first.location && this.#ownPath(URL.parse(first.location, url.href), page, question);

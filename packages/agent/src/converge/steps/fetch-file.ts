@@ -42,7 +42,7 @@ export async function fetchFile(options: FetchOptions): Promise<Fetched> {
   const file = await openPartial(options.partial);
   try {
     const gathered = await Gathered.of(file, options);
-    for (let failures = 0; ; ) {
+    for (let failures = 0; ;) {
       const before = gathered.size;
       try {
         await gathered.take(await options.source.open(gathered.size, options.signal, options.output));
@@ -157,7 +157,7 @@ class Gathered {
     if (this.size + chunk.length > maxBytes) {
       throw new StepError(coded('download-exceeds-limit', { source: source.name, limit: maxBytes }));
     }
-    for (let written = 0; written < chunk.length; ) {
+    for (let written = 0; written < chunk.length;) {
       const { bytesWritten } = await this.#file.write(
         chunk,
         written,

@@ -20,7 +20,7 @@ function record(t: Test) {
   async function end(last: string): Promise<string> {
     writer.stdin.end(last);
     await once(writer, 'close');
-    for (let [all, offset] = ['', 0]; ; ) {
+    for (let [all, offset] = ['', 0]; ;) {
       const part = await live.read(run, offset, true);
       if (part === undefined || part.next === offset) return all;
       [all, offset] = [all + part.text, part.next];

@@ -41,7 +41,7 @@ const endings: Readonly<Record<string, readonly [(call: ServerHttp2Stream) => un
 
 /** A server without a gRPC library, because none of those can end a call in all of these ways. */
 export function endingServer(): Server {
-  return createServer().on('stream', (call, { ':path': path = '' }) => {
+  return createServer().on('stream', (call: ServerHttp2Stream, { ':path': path = '' }) => {
     call.on('error', () => {}).resume();
     endings[path.replace(/.*\//, '')]?.[0](call);
   });

@@ -2,13 +2,14 @@ import {
   connect as connectHttp2,
   createServer as createHttp2Server,
   type ServerHttp2Session,
+  type ServerHttp2Stream,
 } from 'node:http2';
 import { connect as connectTls } from 'node:tls';
 import type { Test } from 'tap';
 
 /** A server that speaks HTTP/2 without TLS, as gRPC servers do. It answers with the host it was asked for. */
 export async function grpcBackend(t: Test, address: string, port: number): Promise<void> {
-  const server = createHttp2Server().on('stream', (stream, headers) => {
+  const server = createHttp2Server().on('stream', (stream: ServerHttp2Stream, headers) => {
     stream.respond(
       { ':status': 200, 'content-type': 'application/grpc', 'x-host': headers[':authority'] ?? headers.host },
       { waitForTrailers: true },

@@ -67,7 +67,7 @@ async function read(handle: FileHandle, offset: number, length: number): Promise
 
 async function countLines(handle: FileHandle, from: number, to: number): Promise<number> {
   let lines = 0;
-  for (let offset = from; offset < to; ) {
+  for (let offset = from; offset < to;) {
     const bytes = beforeHole(await read(handle, offset, Math.min(2 ** 20, to - offset)), offset);
     if (bytes.length === 0) break;
     if (startsWithHole(bytes)) {

@@ -46,7 +46,7 @@ function serviceOf(directory: string, fail: string, version = 'v1'): ManifestSer
 function holding(directory: string): string[] {
   return readdirSync(directory, { recursive: true, withFileTypes: true })
     .filter((entry) => entry.isFile())
-    .map((entry) => join(entry.parentPath ?? entry.path, entry.name))
+    .map((entry) => join(entry.parentPath, entry.name))
     .filter((path) => /hunter2/.test(textOf(path)));
 }
 

@@ -14,7 +14,7 @@ async function stepDown(context: CommandContext, flags: { to?: string }): Promis
     );
     if (from === to) return { from, to };
     context.progress(() => `${from} is handing over to ${to}\n`);
-    for (const end = performance.now() + waitMs; performance.now() < end && !context.interrupted.aborted; ) {
+    for (const end = performance.now() + waitMs; performance.now() < end && !context.interrupted.aborted;) {
       await pause(250);
       const now = await client.call('controller.get', {}).catch((thrown: unknown) => {
         if (ShoalError.from(thrown).code !== 'unavailable') throw thrown;

@@ -10,7 +10,7 @@ export async function followTask(
   get: (more: { offset: number }) => Promise<Found>,
   print: (lines: string) => void,
 ): Promise<Found> {
-  for (let offset = 0; ; ) {
+  for (let offset = 0; ;) {
     const { part, ...found } = await get({ offset });
     if (part !== undefined && part.next > offset) {
       print(part.text);

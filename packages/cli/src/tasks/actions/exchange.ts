@@ -71,7 +71,7 @@ async function receiveOutput<Result>(
   write: LocalEnds['write'],
   onReceived: (offset: number) => void,
 ): Promise<Result> {
-  for (let outputOffset = 0; ; ) {
+  for (let outputOffset = 0; ;) {
     const { result, output = '' } = await send({ outputOffset });
     if (result !== undefined) return result;
     const part = Buffer.from(output, 'base64');

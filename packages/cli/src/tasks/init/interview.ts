@@ -75,7 +75,7 @@ export async function interview(
   const terminal = openTerminal();
   const complain = (text: string) => context.progress(({ bad }) => `${bad(text)}\n`);
   try {
-    for (let previous = ''; ; ) {
+    for (let previous = ''; ;) {
       const reading = await read(typed);
       const question = nextQuestion(reading);
       if (question === undefined) return typed;

@@ -14,8 +14,7 @@ import {
   ShoalError,
 } from '@shoal/common';
 import { releaseName } from '@shoal/common/send-upload';
-import { Header } from 'tar/header';
-import { Pax } from 'tar/pax';
+import { Header, Pax } from 'tar/core';
 import { type Entry, listFolder, type Selection, tooLarge } from './list-folder.js';
 
 /** A file that is ready for its upload. The caller closes `file`. */
@@ -79,7 +78,7 @@ export async function packRelease(
 
 async function compress(
   root: string,
-  tar: Iterable<Buffer>,
+  tar: Iterable<Uint8Array>,
 ): Promise<Pick<Release, 'file' | 'sha256' | 'bytes'>> {
   const path = join(tmpdir(), `shoal-upload-${randomUUID()}`);
   const file = await open(path, 'wx+', 0o600);
@@ -110,7 +109,7 @@ function* tarOf(
   root: string,
   entries: readonly Entry[],
   onProgress: (done: number, total: number) => void,
-): Generator<Buffer> {
+): Generator<Uint8Array> {
   for (const [index, entry] of entries.entries()) {
     const { path, linkpath, size } = entry;
     const block = Buffer.alloc(blockBytes);
@@ -123,10 +122,10 @@ function* tarOf(
   yield Buffer.alloc(2 * blockBytes);
 }
 
-function* contentOf(path: string, size: number): Generator<Buffer> {
+function* contentOf(path: string, size: number): Generator<Uint8Array> {
   const descriptor = openSync(path, 'r');
   try {
-    for (let left = size; left > 0; ) {
+    for (let left = size; left > 0;) {
       // One byte more shows whether the file has grown.
       const chunk = Buffer.allocUnsafe(left <= chunkBytes ? left + 1 : chunkBytes);
       const read = readSync(descriptor, chunk);
@@ -141,8 +140,8 @@ function* contentOf(path: string, size: number): Generator<Buffer> {
 }
 
 /** Each write to gzip goes through another thread, which is slow for small files. */
-function* batched(chunks: Iterable<Buffer>): Generator<Buffer> {
-  const batch: Buffer[] = [];
+function* batched(chunks: Iterable<Uint8Array>): Generator<Uint8Array> {
+  const batch: Uint8Array[] = [];
   let bytes = 0;
   for (const chunk of chunks) {
     batch.push(chunk);

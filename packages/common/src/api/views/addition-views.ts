@@ -20,13 +20,7 @@ export type NewHost = {
 
 /** `waiting`: for an admin; `closing`: the key is being deleted from the hosts. The last three are final. */
 export type AdditionState =
-  | 'checking'
-  | 'waiting'
-  | 'installing'
-  | 'closing'
-  | 'finished'
-  | 'canceled'
-  | 'expired';
+  'checking' | 'waiting' | 'installing' | 'closing' | 'finished' | 'canceled' | 'expired';
 
 /** A change of a step's state, or one line of its output. */
 export interface AdditionLine {

@@ -9,15 +9,7 @@ export type MaintenanceKindName = 'system-update' | 'upgrade' | 'service';
  * `undone`: it was rolled back.
  */
 export type MaintenanceNodeStatus =
-  | 'pending'
-  | 'preparing'
-  | 'working'
-  | 'checking'
-  | 'done'
-  | 'unchanged'
-  | 'skipped'
-  | 'failed'
-  | 'undone';
+  'pending' | 'preparing' | 'working' | 'checking' | 'done' | 'unchanged' | 'skipped' | 'failed' | 'undone';
 
 /** A node in a maintenance run. */
 export interface MaintenanceNodeView {

@@ -12,14 +12,7 @@ import type { TrafficFigures } from './traffic-views.js';
  * before it reached every node.
  */
 export type RolloutStatus =
-  | 'running'
-  | 'paused'
-  | 'awaiting-promotion'
-  | 'undoing'
-  | 'succeeded'
-  | 'failed'
-  | 'aborted'
-  | 'superseded';
+  'running' | 'paused' | 'awaiting-promotion' | 'undoing' | 'succeeded' | 'failed' | 'aborted' | 'superseded';
 
 /**
  * `pending`: it is in a later batch; `offered`: in progress; `offline`: skipped, it gets the revision when it
@@ -27,14 +20,7 @@ export type RolloutStatus =
  * it was rolled back, and this was verified.
  */
 export type RolloutNodeStatus =
-  | 'pending'
-  | 'offered'
-  | 'succeeded'
-  | 'failed'
-  | 'offline'
-  | 'untouched'
-  | 'undoing'
-  | 'undone';
+  'pending' | 'offered' | 'succeeded' | 'failed' | 'offline' | 'untouched' | 'undoing' | 'undone';
 
 /** A node in a rollout. */
 export interface RolloutNodeView {

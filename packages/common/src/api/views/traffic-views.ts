@@ -48,14 +48,7 @@ export interface TrafficPoint extends TrafficFigures {
  * proxies, by link. A connection counts as a request without a latency, and as an error if it reached no instance.
  */
 export type TrafficGrouping =
-  | 'all'
-  | 'backend'
-  | 'client'
-  | 'node'
-  | 'route'
-  | 'service'
-  | 'call'
-  | 'connection';
+  'all' | 'backend' | 'client' | 'node' | 'route' | 'service' | 'call' | 'connection';
 
 /** The traffic of one service, node, backend, route, network of clients or link. */
 export interface TrafficGroup {

@@ -1,5 +1,4 @@
-import type { Header } from 'tar/header';
-import type { Pax } from 'tar/pax';
+import type { Header, Pax } from 'tar/core';
 import { loadTar } from '../lazy.js';
 
 /*
@@ -50,7 +49,7 @@ export function* tarEntries(
   read: (start: number, size: number) => Buffer,
 ): Generator<TarEntry> {
   let stated: Pax | undefined;
-  for (let offset = 0; offset + tarBlockBytes <= total; ) {
+  for (let offset = 0; offset + tarBlockBytes <= total;) {
     const block = read(offset, tarBlockBytes);
     if (block.every((byte) => byte === 0)) return;
     const header = tarHeader(block, stated);
@@ -63,7 +62,12 @@ export function* tarEntries(
     if (offset > total)
       throw new TarDamage(`is cut short: it has ${total} bytes, expected more than ${offset}`);
     if (isExtension) {
-      stated = withExtension(stated, type, read(start, size).toString().replace(/\0$/, ''));
+      const content = read(start, size);
+      try {
+        stated = withExtension(stated, type, content);
+      } catch (cause) {
+        throw new TarDamage(`is damaged at byte ${start}`, { cause });
+      }
       continue;
     }
     const kind = type === 'ContiguousFile' ? 'File' : type;
@@ -73,9 +77,11 @@ export function* tarEntries(
   throw new TarDamage('is cut short: its end is missing');
 }
 
-function withExtension(stated: Pax | undefined, type: Header['type'], text: string): Pax | undefined {
+function withExtension(stated: Pax | undefined, type: Header['type'], content: Buffer): Pax | undefined {
   const tar = loadTar();
+  const text = content.toString().replace(/\0$/, '');
   if (type === 'NextFileHasLongPath') return new tar.Pax({ ...stated, path: text });
   if (type === 'NextFileHasLongLinkpath') return new tar.Pax({ ...stated, linkpath: text });
-  return type === 'ExtendedHeader' ? tar.Pax.parse(text, stated) : stated;
+  // Records state their length in bytes, and extended attributes aren't always text.
+  return type === 'ExtendedHeader' ? tar.Pax.parseBytes(content, stated) : stated;
 }

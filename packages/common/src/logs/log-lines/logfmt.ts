@@ -11,7 +11,7 @@ const escaped: Readonly<Record<string, string>> = { n: '\n', r: '\r', t: '\t', '
  */
 export function parseLogfmt(line: string): ParsedLine {
   const pairs: [string, string][] = [];
-  for (pair.lastIndex = 0; pair.lastIndex < line.length && pairs.length < maxFields; ) {
+  for (pair.lastIndex = 0; pair.lastIndex < line.length && pairs.length < maxFields;) {
     const [, key, quoted, bare = ''] = pair.exec(line) ?? [];
     if (key === undefined) return { fields: {} };
     pairs.push([key, quoted?.replace(/\\(.)/g, (whole, mark: string) => escaped[mark] ?? whole) ?? bare]);

@@ -24,7 +24,7 @@ export async function* searchPages(
   limit: number,
 ): AsyncGenerator<LogPage> {
   let position = {};
-  for (let left = limit; left > 0; ) {
+  for (let left = limit; left > 0;) {
     const page = await search({ ...query, ...position, limit: Math.min(left, pageLines) });
     yield page;
     if (page.next === undefined) return;

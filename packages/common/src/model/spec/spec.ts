@@ -2,12 +2,7 @@ import type { LogPolicy } from './log-policy.js';
 
 /** A parameter's value in a spec. */
 export type ParamValue =
-  | string
-  | number
-  | boolean
-  | null
-  | readonly ParamValue[]
-  | { readonly [key: string]: ParamValue };
+  string | number | boolean | null | readonly ParamValue[] | { readonly [key: string]: ParamValue };
 
 /** Parameter name to value. */
 export type Params = Readonly<Record<string, ParamValue>>;

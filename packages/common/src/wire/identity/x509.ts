@@ -1,5 +1,3 @@
-import { webcrypto } from 'node:crypto';
-
 type X509 = typeof import('@peculiar/x509');
 
 let loading: Promise<X509> | undefined;
@@ -13,7 +11,5 @@ export function loadX509(): Promise<X509> {
 async function load(): Promise<X509> {
   // The library's dependency injection needs the metadata functions that this adds to Reflect.
   await import('reflect-metadata');
-  const x509 = await import('@peculiar/x509');
-  x509.cryptoProvider.set(webcrypto as unknown as Parameters<typeof x509.cryptoProvider.set>[0]);
-  return x509;
+  return import('@peculiar/x509');
 }

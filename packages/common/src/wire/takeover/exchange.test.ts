@@ -7,7 +7,7 @@ import { exchangeClaims, serveClaims } from './exchange.js';
 const server = createServer((socket) => {
   socket.once(
     'data',
-    (first) => serveClaims(socket, first, async (request) => request) || socket.end('other'),
+    (first: Buffer) => serveClaims(socket, first, async (request) => request) || socket.end('other'),
   );
 }).listen(0, '127.0.0.1');
 await once(server, 'listening');

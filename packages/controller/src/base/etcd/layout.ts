@@ -77,7 +77,7 @@ export function packWrites(writes: readonly Write[]): Buffer {
 /** The reverse of `packWrites`. */
 export function unpackWrites(bytes: Buffer): Write[] {
   const writes: Write[] = [];
-  for (let at = 0; at < bytes.length; ) {
+  for (let at = 0; at < bytes.length;) {
     const valueAt = at + lengthsBytes + bytes.readUInt16BE(at);
     const length = bytes.readInt32BE(at + 2);
     const key = bytes.toString('utf8', at + lengthsBytes, valueAt);

@@ -2,14 +2,7 @@ import { messageOf, plainText } from '@shoal/common';
 
 /** `untrusted`: the certificate's authority is unknown. `not-tls`: the server speaks plain HTTP. */
 export type Failure =
-  | 'timeout'
-  | 'too-large'
-  | 'redirect'
-  | 'guard'
-  | 'proxy'
-  | 'untrusted'
-  | 'not-tls'
-  | 'connection';
+  'timeout' | 'too-large' | 'redirect' | 'guard' | 'proxy' | 'untrusted' | 'not-tls' | 'connection';
 
 /** A request got no usable answer. The message is a clause, without secrets and without the address's path. */
 export class OutgoingError extends Error {

@@ -96,7 +96,7 @@ async function copy(
   signal: AbortSignal,
 ): Promise<void> {
   const transfer = { sha256, bytes, sender: 'leader' };
-  for (let offset = 0; offset < bytes; ) {
+  for (let offset = 0; offset < bytes;) {
     signal.throwIfAborted();
     const part = await from.read({ sha256, offset });
     if (!part?.data) break;

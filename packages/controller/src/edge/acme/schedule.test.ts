@@ -37,7 +37,7 @@ t.test('the CA is asked again after its Retry-After, from a minute to a day', as
 t.test("retries stay below Let's Encrypt's 5 failed validations per hour", async (t) => {
   const minutes: number[] = [];
   let renewal = fresh;
-  for (let now = 0; minutes.length < 7; ) {
+  for (let now = 0; minutes.length < 7;) {
     renewal = afterFailure(renewal, failureAt(now));
     minutes.push((nextAttemptAt(renewal, now) - now) / minute);
     now = nextAttemptAt(renewal, now);

@@ -15,9 +15,7 @@ import type { Ownership } from './service-targets.js';
 
 /** A rollout's services on a node at some revision; undefined: there is none, or the error if they can't be compiled. */
 export type OwnManifest =
-  | { readonly hash: string; readonly services: readonly ManifestService[] }
-  | ShoalError
-  | undefined;
+  { readonly hash: string; readonly services: readonly ManifestService[] } | ShoalError | undefined;
 
 /** What a rollout wants to know about the nodes. */
 export interface RolloutQuery {

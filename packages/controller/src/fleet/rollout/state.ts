@@ -110,9 +110,7 @@ export interface RolloutState {
 
 /** What clients get from a node that runs the revision. `watch`: that isn't known yet. */
 export type NodeVerdict =
-  | 'watch'
-  | { readonly evidence: readonly EvidenceView[] }
-  | { readonly failure: FailureView };
+  'watch' | { readonly evidence: readonly EvidenceView[] } | { readonly failure: FailureView };
 
 /** What clients get from the changed nodes. */
 export interface Verdicts {

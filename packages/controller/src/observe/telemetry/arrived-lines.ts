@@ -33,7 +33,7 @@ async function* blocksSince(
 ): AsyncGenerator<LineBlock> {
   const isBeforeEnd = ({ segment, offset }: ReadPosition): boolean =>
     (segment - end.segment || offset - end.offset) < 0;
-  for (let position: ReadPosition = { segment: 0, offset: 0 }; isBeforeEnd(position); ) {
+  for (let position: ReadPosition = { segment: 0, offset: 0 }; isBeforeEnd(position);) {
     const read = await readAfter(journal, position, logger, since);
     if (read === undefined) return;
     yield* read.blocks.filter((block) => block.header.received >= since && isBeforeEnd(block));

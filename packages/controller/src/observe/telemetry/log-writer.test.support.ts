@@ -24,7 +24,7 @@ export async function writeForever(
 ): Promise<void> {
   const storage = await open(dir);
   const write = async ([node, first]: [string, number]): Promise<void> => {
-    for (let upto = first; ; ) {
+    for (let upto = first; ;) {
       upto = await storage.append(node, 'spool', logRecords(upto + 1, upto + 1 + (upto % 199)));
       writeSync(1, `${node} ${upto}\n`);
     }
@@ -38,7 +38,7 @@ export async function storedNumbers(dir: string): Promise<Map<string, number[]>>
   const stored = new Map<string, number[]>();
   for (const node of storage.ends().keys()) {
     const numbers: number[] = [];
-    for (let after: ReadPosition | undefined = { segment: 0, offset: 0 }; after !== undefined; ) {
+    for (let after: ReadPosition | undefined = { segment: 0, offset: 0 }; after !== undefined;) {
       const read = await storage.read(node, after);
       for (const { line } of read?.lines ?? []) numbers.push(Number(line.slice('line '.length)));
       after = read?.next;

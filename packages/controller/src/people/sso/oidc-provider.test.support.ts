@@ -69,7 +69,7 @@ export async function approve(loginUrl: string, subject: string): Promise<string
   const cookies = new Map<string, string>();
   let url = new URL(loginUrl);
   if (url.port === '') throw new Error(`The login didn't lead to the provider: ${loginUrl}`);
-  for (const { host, port } = url; url.host === host; ) {
+  for (const { host, port } = url; url.host === host;) {
     const headers = { host, 'x-subject': subject, cookie: [...cookies.values()].join('; ') };
     const address = `https://127.0.0.1:${port}${url.pathname}${url.search}`;
     const sent = get(address, { headers, agent: false, rejectUnauthorized: false });

@@ -49,7 +49,7 @@ function partNames(clusterId: string, { sha256, bytes }: LargeFile): string[] {
 async function readPart(file: UsedFile, start: number): Promise<Buffer> {
   const end = Math.min(start + partBytes, file.bytes);
   const pieces: Buffer[] = [];
-  for (let offset = start; offset < end; ) {
+  for (let offset = start; offset < end;) {
     const piece = await file.read(offset);
     if (!piece?.length) throw damaged(`The ${file.kind} ${file.sha256}`);
     pieces.push(piece);

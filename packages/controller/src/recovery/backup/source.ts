@@ -54,7 +54,7 @@ async function* directoryRecords(directory: string): AsyncGenerator<BackupRecord
 
 /** Unlike a read stream, this leaves the file open. */
 async function* fromStart(file: FileHandle): Bytes {
-  for (let position = 0; ; ) {
+  for (let position = 0; ;) {
     const { buffer, bytesRead } = await file.read({ buffer: Buffer.alloc(65_536), position });
     if (bytesRead === 0) return;
     position += bytesRead;

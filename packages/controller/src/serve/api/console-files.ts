@@ -33,9 +33,9 @@ export async function addConsoleFiles(app: FastifyInstance, dir: string | undefi
       index: ['index.html'],
       // Files built by Vite have a hash in their names, except index.html and public files.
       cacheControl: false,
-      setHeaders: (response, path) => {
+      setHeaders: (reply, path) => {
         const hashed = path.startsWith(join(dir, 'assets/'));
-        response.setHeader('cache-control', hashed ? 'public, max-age=31536000, immutable' : 'no-cache');
+        reply.header('cache-control', hashed ? 'public, max-age=31536000, immutable' : 'no-cache');
       },
     });
   }

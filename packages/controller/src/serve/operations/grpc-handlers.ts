@@ -1,3 +1,4 @@
+import type { EventEmitter } from 'node:events';
 import { setTimeout as pause } from 'node:timers/promises';
 import type { ServerUnaryCall, ServerWritableStream, sendUnaryData } from '@grpc/grpc-js';
 import {
@@ -49,7 +50,7 @@ const json: Format<OperationRequest__Output> = {
   write: (_operation, output) => ({ outputJson: Buffer.from(JSON.stringify(output)) }),
 };
 
-function abortWith(call: OperationsCall): AbortController {
+function abortWith(call: EventEmitter): AbortController {
   const abort = new AbortController();
   call.once('cancelled', () => abort.abort());
   return abort;

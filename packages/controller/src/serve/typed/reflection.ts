@@ -53,7 +53,7 @@ export function reflectionService(api: () => Api, authenticate: (call: Call) => 
 
 async function load({ files }: Api): Promise<GrpcService[]> {
   const { ReflectionService } = await import('@grpc/reflection');
-  const { FileDescriptorProto } = (await import('protobufjs/ext/descriptor/index.js')).default;
+  const { FileDescriptorProto } = (await import('protobufjs/ext/descriptor.js')).default;
   const fileDescriptorProtos = [...googleFiles(), healthFile(), ...files.map(describeFile)].map((file) =>
     FileDescriptorProto.encode(FileDescriptorProto.fromObject(file)).finish(),
   );

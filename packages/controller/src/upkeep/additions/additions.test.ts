@@ -12,14 +12,7 @@ import type { HostTools } from './work.js';
 
 const skip = needs('sshd');
 type Fault =
-  | 'offline'
-  | 'full'
-  | 'apt'
-  | 'unhealthy'
-  | 'slow'
-  | 'slow-service'
-  | 'slow-deletion'
-  | 'no-packages';
+  'offline' | 'full' | 'apt' | 'unhealthy' | 'slow' | 'slow-service' | 'slow-deletion' | 'no-packages';
 
 const fingerprint = `SHA256:${'a'.repeat(43)}`;
 const proxy = { url: 'http://proxy.example:3128', user: 'ops', password: 'sesame seed' };

@@ -47,7 +47,7 @@ export class TransmitTiers {
   pick(room: number, overhead: number, most: number): QueueItem[] {
     const picked: QueueItem[] = [];
     let left = room - overhead;
-    for (let at = 0; picked.length < most; ) {
+    for (let at = 0; picked.length < most;) {
       const item = this.#items[at];
       if (!item) break;
       if (item.bytes > left) {

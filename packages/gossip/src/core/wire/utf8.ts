@@ -33,7 +33,7 @@ const UNITS_AT_A_TIME = 1024;
 export function decodeUtf8(bytes: Uint8Array): string {
   let text = '';
   let units: number[] = [];
-  for (let at = 0; at < bytes.length; ) {
+  for (let at = 0; at < bytes.length;) {
     at += pushUnits(units, bytes, at);
     if (units.length < UNITS_AT_A_TIME) continue;
     text += String.fromCharCode(...units);

@@ -1,6 +1,6 @@
 import { once } from 'node:events';
 import { readFileSync, writeFileSync } from 'node:fs';
-import { connect, createServer } from 'node:http2';
+import { connect, createServer, type ServerHttp2Stream } from 'node:http2';
 import { join } from 'node:path';
 import type { Params } from '@shoal/common';
 import { needs } from '@shoal/common/testing/needs';
@@ -86,7 +86,7 @@ for (const [index, blueprint] of ['nginx', 'nginx-lb'].entries()) {
 t.test('sites and paths of nginx-lb', { skip }, async (t) => {
   const behind = '127.57.2.2';
   await application(t, 'app', [behind, 18400]);
-  const grpc = createServer().on('stream', (stream, headers) => {
+  const grpc = createServer().on('stream', (stream: ServerHttp2Stream, headers) => {
     stream.respond({ ':status': 200, 'x-received': JSON.stringify(headers) }, { endStream: true });
   });
   await listen(t, grpc, behind, 18401);

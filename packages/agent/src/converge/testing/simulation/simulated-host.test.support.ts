@@ -92,7 +92,7 @@ export class SimulatedHost {
 
   /** Lets time pass until the condition holds. False: it didn't within `ms`. A killed agent is started again. */
   async until(condition: () => boolean, ms = 300_000): Promise<boolean> {
-    for (const end = this.process.now + ms; this.process.now < end; ) {
+    for (const end = this.process.now + ms; this.process.now < end;) {
       await this.process.advance();
       this.machine.endTasks();
       if (this.process.isKilled) {

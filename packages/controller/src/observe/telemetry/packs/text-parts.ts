@@ -9,7 +9,7 @@ const partBytes = 48 * 1024;
 /** Decodes UTF-8. */
 export function textParts(text: Buffer): TextParts {
   const parts: string[] = [];
-  for (let start = 0; start < text.length; ) {
+  for (let start = 0; start < text.length;) {
     const end = text.indexOf(0x0a, start + partBytes) + 1 || text.length;
     parts.push(text.toString('utf8', start, end));
     start = end;

@@ -27,7 +27,7 @@ export function planDeletions(
   const byAge = deletable.toSorted((a, b) => a.received - b.received);
   const shares = sharesOf(byAge, kept);
   const plan = new Map<Readonly<Segment>, string[]>();
-  for (let freed = 0; freed < excess; ) {
+  for (let freed = 0; freed < excess;) {
     const oldest = oldestOfLargest(shares.values());
     if (oldest === undefined) break;
     for (const key of Object.keys(sourcesOnDisk(oldest.segment))) {

@@ -131,7 +131,7 @@ export function createMatcher(pattern: string, budgetMs: number = defaultBudgetM
     const matches: boolean[] = [];
     while (matches.length < lines.length) {
       bounded(() => {
-        for (let size = 0; size < batchSize && matches.length < lines.length; ) {
+        for (let size = 0; size < batchSize && matches.length < lines.length;) {
           const line = lines[matches.length] ?? '';
           size += Math.min(line.length, longestSubject) + 1;
           matches.push(expression.test(line.length > longestSubject ? line.slice(0, longestSubject) : line));

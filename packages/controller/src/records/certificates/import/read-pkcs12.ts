@@ -12,11 +12,11 @@ function leaveUnparsed(): never {
 Object.assign(forge.pki, { certificateFromAsn1: leaveUnparsed, privateKeyFromAsn1: leaveUnparsed });
 
 // AES needs the password as UTF-8, while the MAC and older ciphers need UTF-16. The library gives all the same.
-type GetCipher = (oid: string, params: unknown, password: string | undefined) => unknown;
+type GetCipher = (oid: string, params: unknown, password: string | undefined, ...rest: unknown[]) => unknown;
 const { pbe } = forge.pki as unknown as { pbe: { getCipherForPBES2: GetCipher } };
 const { getCipherForPBES2 } = pbe;
-pbe.getCipherForPBES2 = (oid, params, password) =>
-  getCipherForPBES2(oid, params, forge.util.encodeUtf8(password ?? ''));
+pbe.getCipherForPBES2 = (oid, params, password, ...rest) =>
+  getCipherForPBES2(oid, params, forge.util.encodeUtf8(password ?? ''), ...rest);
 
 /** The DER encoding of a parsed value. */
 export function derOf(value: forge.asn1.Asn1): Buffer {
