@@ -19,7 +19,7 @@ export function saltBinds(progress: (text: string) => void): Record<string, stri
     const partial = `${directory}.partial`;
     rmSync(partial, { recursive: true, force: true });
     const install = ['-m', 'pip', 'install', '--quiet', '--target', partial, `salt==${saltVersion}`];
-    execFileSync('python3', install, { stdio: ['ignore', 'ignore', 'pipe'], timeout: 900_000 });
+    execFileSync('/usr/bin/python3', install, { stdio: ['ignore', 'ignore', 'pipe'], timeout: 900_000 });
     renameSync(partial, directory);
   }
   return { [mount]: directory };

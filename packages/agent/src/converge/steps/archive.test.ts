@@ -157,7 +157,7 @@ with zipfile.ZipFile(sys.argv[1], "w") as archive:
         entry.raw, entry.create_system, entry.external_attr = bytes(name, "latin1"), system, attributes
         archive.writestr(entry, "" if name[-1] in "/\\\\" else "content " * 9, zipfile.ZIP_DEFLATED)`;
   const listed = entries.map(([name, ...rest]) => [name.toString('latin1'), ...rest]);
-  execFileSync('python3', ['-c', program, join(root, 'a.zip'), JSON.stringify(listed)]);
+  execFileSync('/usr/bin/python3', ['-c', program, join(root, 'a.zip'), JSON.stringify(listed)]);
   return join(root, 'a.zip');
 }
 

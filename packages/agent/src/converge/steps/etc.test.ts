@@ -290,7 +290,7 @@ if (!hasOwnEtc) {
       const lock = '/var/lib/dpkg/lock-frontend';
       writeFileSync(lock, '');
       const program = `import fcntl,sys; f=open('${lock}','w'); fcntl.lockf(f,fcntl.LOCK_EX); print('held',flush=True); sys.stdin.read()`;
-      const holder = spawn('python3', ['-c', program], { stdio: ['pipe', 'pipe', 'inherit'] });
+      const holder = spawn('/usr/bin/python3', ['-c', program], { stdio: ['pipe', 'pipe', 'inherit'] });
       t.teardown(() => holder.kill('SIGKILL'));
       await new Promise((resolve) => holder.stdout.once('data', resolve));
       const lines: string[] = [];

@@ -38,7 +38,7 @@ function cutPower(writer: number | undefined): void {
 disk = os.open(sys.argv[1], os.O_RDONLY)
 os.kill(int(sys.argv[2]), signal.SIGSTOP)
 fcntl.ioctl(disk, 0x8004587d, struct.pack("I", 2))`;
-  execFileSync('python3', ['-c', script, disk, String(writer)]);
+  execFileSync('/usr/bin/python3', ['-c', script, disk, String(writer)]);
 }
 
 /** Returns whether the cut has lost a file that wasn't synced. */

@@ -17,7 +17,10 @@ function probe(address: string): string {
   });
   const script = 'import json, sys, sites; print(sites.probe(sys.argv[1], json.loads(sys.argv[2])))';
   const cwd = fileURLToPath(new URL('../../../../../../blueprints/dns-failover/program', import.meta.url));
-  return execFileSync('python3', ['-Bc', script, address, settings], { cwd, encoding: 'utf8' }).trim();
+  return execFileSync('/usr/bin/python3', ['-Bc', script, address, settings], {
+    cwd,
+    encoding: 'utf8',
+  }).trim();
 }
 
 for (const [index, blueprint] of protecting.entries()) {
