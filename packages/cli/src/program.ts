@@ -75,6 +75,10 @@ export function createProgram(): Command {
     .helpOption('-h, --help', 'Show help')
     .showHelpAfterError('(shoal --help lists all commands)')
     .showSuggestionAfterError()
+    // Commander quotes excess arguments, and one may be a secret.
+    .configureOutput({
+      outputError: (text, write) => write(text.replace(/^(error: too many .*? got \d+):.*/s, '$1.\n')),
+    })
     .enablePositionalOptions(false)
     .exitOverride();
   addStatusCommand(program);
