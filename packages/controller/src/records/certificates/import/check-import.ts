@@ -47,6 +47,7 @@ export function checkImport(contents: Contents, trusted: readonly X509Certificat
   }
   const chain = served.map((certificate) => certificate.toString()).join('');
   const key = leaf.key.export({ type: 'pkcs8', format: 'pem' }).toString();
+  checkSignatures(what, served);
   checkServable(what, chain, key);
   return { chain, key, hosts };
 }
@@ -87,6 +88,19 @@ function checkKey(what: string, { key, value }: Leaf): void {
   throw new ShoalError('certificate-too-weak', `${what} has a key that servers or clients refuse: ${type}`, {
     hint: weakHint,
   });
+}
+
+/** The OpenSSL in Node.js loads such a chain, but that of the hosts doesn't. A root's own signature doesn't count. */
+function checkSignatures(what: string, chain: readonly X509Certificate[]): void {
+  const weak = chain.find(
+    (one) => /md[245]|sha1(?!\d)|ripemd/i.test(one.signatureAlgorithm ?? '') && !isSelfSigned(one),
+  );
+  if (weak === undefined) return;
+  throw new ShoalError(
+    'certificate-too-weak',
+    `${what} has a signature in its chain that nginx and HAProxy refuse: ${weak.signatureAlgorithm}`,
+    { hint: weakHint },
+  );
 }
 
 function checkServable(what: string, chain: string, key: string): void {

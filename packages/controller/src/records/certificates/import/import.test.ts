@@ -206,7 +206,7 @@ t.test('weak keys and signatures are refused', { skip }, async (t) => {
   t.match(refusal(ca.issue('weak', { key: '-newkey rsa:1024' })), /^certificate-too-weak: .* RSA 1024\nHave/);
   const curve = '-newkey ec -pkeyopt ec_paramgen_curve:secp256k1';
   t.match(refusal(ca.issue('weak', { key: curve })), /^certificate-too-weak: .* ECDSA secp256k1/);
-  t.match(refusal(ca.issue('weak', { more: '-sha1' })), /^certificate-too-weak: .* ca md too weak/);
+  t.match(refusal(ca.issue('weak', { more: '-sha1' })), /^certificate-too-weak: .* refuse: \S*SHA1/i);
   const explicit = '-newkey ec -pkeyopt ec_paramgen_curve:P-256 -pkeyopt ec_param_enc:explicit';
   t.match(refusal(ca.issue('weak', { key: explicit })), /^certificate-too-weak: .* explicit parameters/);
 });
