@@ -37,3 +37,14 @@ t.test('a host with a database and a balancer is ordered by the one that changes
   t.strictSame(ranks('app', 'db', 'app', 'lb'), { edge: 0, web1: 0.25, web2: 0.25 }, 'both');
   t.strictSame(ranks('feeds', 'app', 'feeds', 'lb'), { edge: 1, web1: 0, web2: 0 }, 'a renamed application');
 });
+
+t.test("a node's unchanged services don't delay its turn", async (t) => {
+  const places = ['n1', 'n2', 'n3'].map((name) => ({ name, site: 's' }));
+  const services = {
+    db: { blueprint: 'db', nodes: ['n1'] },
+    shop: { blueprint: 'app', nodes: ['n2'], needs: ['db'] },
+    blog: { blueprint: 'app', nodes: ['n2', 'n3'] },
+  };
+  const ranks = changeRanks(services, services, places, () => new Set(['blog']));
+  t.equal(ranks.get('n2'), ranks.get('n3'));
+});

@@ -52,32 +52,21 @@ function isOn(service: ServiceSpec | undefined, node: NodePlace): boolean {
   return service !== undefined && runsOn(service, node);
 }
 
-/**
- * `nodeRanks`, with nodes that need each other ordered by the services that change. Otherwise unchanged services
- * count too, because a node that is behind may still have to start them.
- */
+/** `nodeRanks` by the services that change: the others on a node aren't touched, so they don't matter for its turn. */
 function ranksByChange(
   services: Services,
   nodes: readonly NodePlace[],
   changed: (() => ReadonlySet<string>) | undefined,
 ): ReadonlyMap<string, number> {
-  const coarse = nodeRanks({ services }, nodes);
   if (changed === undefined || Object.values(services).every(({ needs = [] }) => needs.length === 0))
-    return coarse;
+    return nodeRanks({ services }, nodes);
   const only = changed();
-  const ranks = new Map<string, number>();
-  let first = 0;
-  for (const level of [...new Set(coarse.values())].sort((a, b) => a - b)) {
-    const equals = nodes.filter(({ name }) => coarse.get(name) === level);
-    const fine = nodeRanks({ services }, equals, only);
-    const later = usersInCycles(services, equals, only, fine);
-    for (const [name, rank] of fine) ranks.set(name, first + rank + (later.has(name) ? 0.25 : 0));
-    first += Math.max(...new Set(fine.values())) + 1;
-  }
-  return ranks;
+  const ranks = nodeRanks({ services }, nodes, only);
+  const later = usersInCycles(services, nodes, only, ranks);
+  return new Map([...ranks].map(([name, rank]) => [name, later.has(name) ? rank + 0.25 : rank]));
 }
 
-/** Where nodes still need each other, a changed service that needs no other, such as a database, precedes its users. */
+/** Where nodes need each other, a changed service that needs no other, such as a database, precedes its users. */
 function usersInCycles(
   services: Services,
   nodes: readonly NodePlace[],
