@@ -237,7 +237,7 @@ export async function openCore(deps: CoreDeps, stops: ShutdownStack): Promise<Co
     logger,
     now,
   });
-  nodes.offers.gateWith((target, manifest) => watcher.gate(target, manifest));
+  nodes.offers.gateWith((part, manifest, changed) => watcher.gate(part, manifest, changed));
   const taskRuns = new TaskRuns(store);
   await taskRuns.load();
   const turnSince = (name: string, service: string): number => {

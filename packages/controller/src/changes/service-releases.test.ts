@@ -5,6 +5,7 @@ import type { Actor } from '../base/callers/actor.js';
 import { getJson, putJson } from '../base/store/json.js';
 import { keys } from '../base/store/keys.js';
 import { admin, agents, apply, blueprint, ended, fixture, start } from '../controller.test.support.js';
+import { longestQueue } from '../fleet/rollout/overlap.js';
 import { tasksIn } from '../fleet/tasks/rollout-tasks.js';
 import { begunRun } from '../fleet/tasks/run-record.js';
 import { completeRevisions } from '../recovery/migrations/revisions.js';
@@ -422,4 +423,44 @@ t.test('the history includes revisions of earlier versions, and is searched in p
   });
   t.same(await list(), { releases: [], next: 505 });
   t.equal((await list({ before: 505 })).releases.length, 3);
+});
+
+t.test('a hundred changes wait for a canary, the next is refused, and all of them end', async (t) => {
+  const names = Array.from({ length: longestQueue + 1 }, (_, index) => `app${index}`);
+  const all = (body: string) =>
+    Object.fromEntries(names.map((name) => [name, { ...web(body), nodes: ['n1', 'n2'] }]));
+  const c = await cluster(t, all('a'));
+  const spec = JSON.stringify({ cluster: 'shoal', rollout: { gate: { observe: '0s' } }, services: all('b') });
+  const canary = await c.waiting(c.specChanges.apply({ spec, file, reason: '', strategy: 'canary' }, admin));
+  const queued: number[] = [];
+  for (const name of names.slice(1)) {
+    const { revision } = await c.set(`${name}.params.body`, 'z');
+    queued.push(revision);
+  }
+  await t.rejects(c.set('app0.params.body', 'z'), /100 changes are already waiting/);
+  t.equal(c.rollouts.versions.wanted, queued.at(-1), 'the refused change is no revision');
+  await c.driver.request({ what: 'abort', revision: canary }, admin, async () => {});
+  for (const revision of queued) t.match(await c.done({ revision, changed: true }), { status: 'succeeded' });
+});
+
+t.test('an undo removes a canary that a failed release has replaced', async (t) => {
+  const c = await cluster(t, sites);
+  await c.done(c.deploy('blog', 'b1'));
+  await c.waiting(c.deploy('blog', 'b2', { strategy: 'canary' }));
+  c.nodes[2].behavior = 'fail';
+  const { revision } = await c.deploy('blog', 'b3');
+  await until('it fails', () => c.rollouts.find(revision)?.nodes.some(({ failure }) => failure));
+  c.nodes[2].behavior = 'converge';
+  t.match(
+    (await c.done({ revision, changed: true })).message,
+    /undone. The unfinished revision 3 stays on n2/,
+  );
+  await c.done(c.serviceReleases.restore({ service: 'blog' }, admin));
+  t.equal(c.running('blog')[0], 'b1');
+});
+
+t.test("an owner's deploy doesn't end a recovery for everybody", async (t) => {
+  const c = await cluster(t, sites);
+  await c.rollouts.setTargets(c.targets.all.map((target) => ({ ...target, suspended: { good: 0 } })));
+  await t.rejects(c.deploy('shop', 's1'), /the next change affects all services/);
 });

@@ -193,6 +193,7 @@ export class SpecPlanner {
           hash,
           running: runningHash,
           healthy: isHealthy(measured),
+          ...(nodes.presence(place.name) === 'offline' && { presence: 'offline' as const }),
           services,
           ...(primary && { primary }),
         };

@@ -24,7 +24,7 @@ import type { SpecChanges } from '../spec-changes.js';
 import { ReleaseHistory, type ReleaseHistoryDeps, resultOf } from './release-history.js';
 
 export interface ServiceReleasesDeps extends ReleaseHistoryDeps {
-  readonly rollouts: Pick<Rollouts, 'view' | 'versions'>;
+  readonly rollouts: Pick<Rollouts, 'view' | 'versions' | 'changes'>;
   readonly manifests: Pick<Manifests, 'content'>;
   readonly serviceEdits: ServiceEdits;
   readonly specChanges: Pick<SpecChanges, 'apply' | 'checkRestore' | 'commitRestore'>;
@@ -143,7 +143,7 @@ export class ServiceReleases {
     if (last === undefined || previous === undefined)
       throw new ShoalError('undo-impossible', `No earlier release of ${service} was found`, { hint });
     // A pipeline that undoes after a failure must not go back twice.
-    const isUndone = this.#isUnfinished(service, last)
+    const isUndone = (await this.#isUnfinished(service, last))
       ? last.status === 'undoing'
       : last.status !== 'succeeded';
     if (isUndone || last.policy?.isUndo)
@@ -153,8 +153,11 @@ export class ServiceReleases {
     return previous;
   }
 
-  #isUnfinished(service: string, last: Header): boolean {
-    return resultOf(last) === 'rolling-out' || leftRelease(this.#deps.rollouts, service) !== undefined;
+  /** Whether nodes have a version that hasn't succeeded, even if that belongs to a rollout which the last one replaced. */
+  async #isUnfinished(service: string, last: Header): Promise<boolean> {
+    const { rollouts } = this.#deps;
+    if (resultOf(last) === 'rolling-out' || leftRelease(rollouts, service) !== undefined) return true;
+    return (await rollouts.changes.leftOnNodes()).includes(service);
   }
 
   /** The newest good release that differs from the last one. `isComplete`: no older ones are stored. */
@@ -170,7 +173,7 @@ export class ServiceReleases {
     for (const revision of [...good, ...oldest]) {
       if ((await this.#history.record(revision)) === undefined) continue;
       if (!Object.hasOwn((await manifests.content(revision)).spec.services, service)) continue;
-      if (found[0] && this.#isUnfinished(service, found[0])) return revision;
+      if (found[0] && (await this.#isUnfinished(service, found[0]))) return revision;
       const restored = await serviceEdits.restored({ [service]: revision }).catch((thrown: unknown) => {
         if (ShoalError.from(thrown).code !== 'invalid_input') throw thrown;
       });

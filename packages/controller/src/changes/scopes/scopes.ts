@@ -138,6 +138,12 @@ export class Scopes {
   /** Checks that a rollout of the `owned` services neither completes nor reverts a change outside the scope. */
   async checkOwned(wanted: RevisionContent, owned: readonly string[], caller: Caller): Promise<void> {
     if (caller.scope === undefined) return;
+    if (this.#deps.rollouts.versions.isRecovering)
+      throw outsideScope(
+        caller,
+        'after a recovery, the next change affects all services',
+        "Ask an administrator to finish the recovery's rollout first: shoal rollout resume",
+      );
     const outside = await this.#outside(caller.scope, completed(wanted), owned);
     if (outside.length > 0)
       throw outsideScope(

@@ -24,13 +24,18 @@ export function observeEntries(
   const { revision, services } = owner;
   const manifestOf = ownManifests(services, sources);
   const observed = new Map<string, ObservedNode>();
+  // Once the rollout has succeeded, nothing else shows that an offline node still has to lose a service.
+  const late = new Set(owner.nodes.flatMap(({ node, status }) => (status === 'offline' ? node : [])));
   for (const [name, entry] of entries) {
     const target = targets.get(name);
     const before = (service: string): number => rollbackRevision(target, service, revision, targets.good);
     const [next, back] = [manifestOf(entry, () => revision), manifestOf(entry, before)];
     const set = services.flatMap((service) => entryOf(target?.services, service) ?? []);
     const hasServices = [next, back].some((one) => ShoalError.is(one) || servicesOf(one).length > 0);
-    if (services.length === 0 || !(hasServices || set.length > 0 || target?.suspended)) continue;
+    if (services.length === 0 || !(hasServices || set.length > 0 || target?.suspended || late.has(name)))
+      continue;
+    // After a recovery, the node may run services that the controller has never seen, and would lose them.
+    const unknown = target?.suspended ? (entry.measured?.changes ?? []).map(({ service }) => service) : [];
     const desired = manifestOf(entry, (service) => targetRevision(target, service, targets.good));
     const attempt = Math.max(0, ...set.map((one) => one.attempt)) || (target?.restAttempt ?? 0);
     const other = others.get(name);
@@ -53,7 +58,7 @@ export function observeEntries(
           lastEvent: entry.session?.lastEvent,
           isOutstanding: isOutstanding(entry),
         },
-        { services, attempt, desired, known: [next, back] },
+        { services: [...services, ...unknown], attempt, desired, known: [next, back] },
       ),
     };
     observed.set(name, { ...observeNode(known), ...(other && { other }) });

@@ -5,6 +5,7 @@ import {
   extraTimeOf,
   type ManifestService,
   type OutdatedSide,
+  type RolloutNodeView,
   ShoalError,
 } from '@shoal/common';
 import type { Mutable } from './mutable.js';
@@ -19,7 +20,7 @@ export type OwnManifest =
 
 /** What a rollout wants to know about the nodes. */
 export interface RolloutQuery {
-  readonly owner: Ownership;
+  readonly owner: Ownership & { readonly nodes: readonly Pick<RolloutNodeView, 'node' | 'status'>[] };
   /** What other rollouts do, by node. */
   readonly others: ReadonlyMap<string, OtherRollout>;
   /** See `changeRanks`. */

@@ -6,6 +6,7 @@ import {
   rolloutSettings,
   type SealedSecret,
   ShoalError,
+  serviceHash,
 } from '@shoal/common';
 import type { CompiledManifest } from '../../records/manifests/compiler.js';
 import type { Manifests } from '../../records/manifests/manifests.js';
@@ -19,7 +20,7 @@ import type { StoredValue, Vault } from '../../records/vault/vault.js';
 import { gateOf, offeredGate } from './gate.js';
 import { awaitedUpgrade, type Entry } from './node-entry.js';
 import { isOutstanding } from './presence.js';
-import { needsOffer } from './report.js';
+import { type MeasuredState, needsOffer } from './report.js';
 import type { TargetPart } from './service-targets.js';
 import { partsOf } from './service-targets.js';
 import type { Session } from './session.js';
@@ -36,6 +37,16 @@ export interface OffersDeps {
 /** Nodes that may share a signature with the one whose turn it is. */
 export type NextEntries = () => readonly Entry[];
 
+/** The gate that a rollout has for a part. `changed`: the part's services that the node runs in another version. */
+export type RolloutGate = (
+  part: TargetPart,
+  manifest: Manifest,
+  changed: readonly string[],
+) => GatePolicy | undefined;
+
+/** How many unconfirmed offers are remembered for each connection, since each may become the base of a delta. */
+const keptOffers = 3;
+
 /** An agent takes messages of 16 MiB, and an offer also has the manifest. */
 const mostSecretBytes = 15 * 1024 * 1024;
 
@@ -43,10 +54,10 @@ const mostSecretBytes = 15 * 1024 * 1024;
 export class Offers {
   readonly #deps: OffersDeps;
   readonly #documents: OfferedDocuments;
-  /** The last manifest offered on each connection. One with services from several revisions can't be compiled again. */
-  readonly #offered = new WeakMap<Session, DeltaBase>();
+  /** The last manifests offered on each connection. One with services from several revisions can't be compiled again. */
+  readonly #offered = new WeakMap<Session, readonly DeltaBase[]>();
   #supply: (session: Session) => boolean = () => true;
-  #gate: (part: TargetPart, manifest: Manifest) => GatePolicy | undefined = () => undefined;
+  #gate: RolloutGate = () => undefined;
   /**
    * Manifests offered since the start, complete or as a delta. `bytes`: size of the signed documents as sent.
    */
@@ -74,7 +85,7 @@ export class Offers {
   }
 
   /** Where `gate` has no answer, the gate follows from the spec alone. */
-  gateWith(gate: (part: TargetPart, manifest: Manifest) => GatePolicy | undefined): void {
+  gateWith(gate: RolloutGate): void {
     this.#gate = gate;
   }
 
@@ -98,7 +109,7 @@ export class Offers {
         services: [...part.names],
         revision: part.revision,
         attempt: part.attempt,
-        gate: this.#gateAt(manifest, part),
+        gate: this.#gateAt(manifest, part, changedBy(part, parts, manifest, measured)),
       })),
       mixed: manifests.held(record, manifest.revision, hash) === undefined,
       ...this.#documentFor(entry, session, desired, next),
@@ -119,11 +130,11 @@ export class Offers {
     });
   }
 
-  #gateAt(manifest: Manifest, part: TargetPart): GatePolicy {
+  #gateAt(manifest: Manifest, part: TargetPart, changed: readonly string[]): GatePolicy {
     return offeredGate(part, () => {
       const policy = rolloutSettings(this.#deps.manifests.spec(part.revision), part.names);
       // Outside of its rollout, the paths that were accepted for a revision are no longer known.
-      return this.#gate(part, manifest) ?? gateOf(policy, {}, part.batch);
+      return this.#gate(part, manifest, changed) ?? gateOf(policy, {}, part.batch);
     });
   }
 
@@ -135,15 +146,16 @@ export class Offers {
     next: NextEntries,
   ): OfferedDocument['form'] {
     const { manifests } = this.#deps;
-    const last = this.#offered.get(session);
+    const sent = this.#offered.get(session) ?? [];
     // An offer that the agent hasn't confirmed may have been replaced before it was sent.
-    const confirmed =
-      measured && [measured.runningHash, measured.convergingHash].includes(last?.hash ?? '')
-        ? last
-        : undefined;
+    const at = sent.findLastIndex(({ hash }) =>
+      [measured?.runningHash, measured?.convergingHash].includes(hash),
+    );
+    const confirmed = sent[at];
     const base =
       (measured && manifests.held(record, measured.runningRevision, measured.runningHash)) ?? confirmed;
-    this.#offered.set(session, { hash: desired.hash, content: desired.content });
+    const open = [...sent.slice(at + 1), { hash: desired.hash, content: desired.content }].slice(-keptOffers);
+    this.#offered.set(session, confirmed ? [confirmed, ...open] : open);
     const { form, bytes } = session.wantsWhole
       ? this.#documents.whole(desired)
       : this.#documents.choose(desired, base, () => this.#sharing(next()));
@@ -184,4 +196,16 @@ export class Offers {
       return [];
     }
   }
+}
+
+function changedBy(
+  part: TargetPart,
+  parts: readonly TargetPart[],
+  { services }: Manifest,
+  { changes = [] }: MeasuredState,
+): string[] {
+  const running = new Map(changes.map(({ service, runningHash }) => [service, runningHash]));
+  const named = new Set(part.names.length > 0 ? part.names : parts.flatMap(({ names }) => names));
+  const own = services.filter(({ name }) => named.has(name) === part.names.length > 0);
+  return own.filter((one) => running.get(one.name) !== serviceHash(one)).map(({ name }) => name);
 }

@@ -25,7 +25,10 @@ export function ownManifests(
   // Thousands of nodes have the same entries.
   const known = new Map<string, OwnManifest>();
   return ({ record, measured }, revisionOf) => {
-    const sources = names.map((name) => deps.manifests.at(record, revisionOf(name)));
+    const compiled = new Map<number, ReturnType<Manifests['at']>>();
+    const sources = names
+      .map(revisionOf)
+      .map((revision) => getOrAdd(compiled, revision, () => deps.manifests.at(record, revision)));
     const error = sources.find(ShoalError.is);
     if (error || (names.length > 0 && sources.every((one) => one === undefined))) return error;
     const services = names.flatMap((name, index) => entryAt(sources[index], name) ?? []);

@@ -1,3 +1,4 @@
+import { groupBy } from '@shoal/common';
 import type { GoodVersions } from '../../records/manifests/revisions.js';
 import { goodRevision } from '../../records/manifests/revisions.js';
 import type { ServiceTarget, Target, TargetChange } from './targets.js';
@@ -45,21 +46,26 @@ export function rollbackRevision(
   return entry.rollout === rollout ? entry.before : entry.good;
 }
 
-/** The target after a rollout has changed its own services in it. */
+/**
+ * The target after a rollout has changed its own services in it. `has`: whether the node has a service in a revision. One that
+ * it neither has nor gets needs no entry.
+ */
 export function withChange(
   target: Target | undefined,
   { node, ...change }: TargetChange,
   owner: Ownership,
   good: GoodVersions,
+  has: (service: string, revision: number) => boolean,
 ): Target {
-  const entries = owner.services.map((name): [string, ServiceTarget] => {
+  const entries = owner.services.flatMap((name): [string, ServiceTarget][] => {
     // The state machine knows one revision to return to, but each service has its own.
     const before = rollbackRevision(target, name, owner.revision, good);
     const revision = change.undo ? before : owner.revision;
     const isProved = change.good === owner.revision;
+    const versions = [owner.revision, before, goodRevision(good, name)];
+    if (!entryOf(target?.services, name) && !versions.some((one) => has(name, one))) return [];
     return [
-      name,
-      { ...change, revision, good: isProved ? revision : before, before, rollout: owner.revision },
+      [name, { ...change, revision, good: isProved ? revision : before, before, rollout: owner.revision }],
     ];
   });
   return {
@@ -73,7 +79,8 @@ export function withChange(
 
 /**
  * Groups the services by the rollout that has set their target, with the last request last. `present`: the services in the
- * node's manifest. Those without an entry form one more part.
+ * node's manifest. Those without an entry form one more part for each good revision, because the agent takes a change with a
+ * lower revision than the service's last one for a rollback.
  */
 export function partsOf(target: Target, present: readonly string[], good: GoodVersions): TargetPart[] {
   const { node, services, restAttempt } = target;
@@ -84,11 +91,19 @@ export function partsOf(target: Target, present: readonly string[], good: GoodVe
     parts.set(entry.rollout, { node, ...entry, ...merged });
   }
   const others = present.filter((name) => !Object.hasOwn(services, name));
-  // The oldest, because the agent takes a later change with a lower revision for a rollback.
-  const revision = Math.min(good.active, ...others.map((name) => goodRevision(good, name)));
-  const rest = { node, names: [], revision, attempt: restAttempt, undo: false };
-  const hasRest = others.length > 0 || parts.size === 0;
-  return [...(hasRest ? [rest] : []), ...parts.values()].sort((a, b) => a.attempt - b.attempt);
+  // The part without names also has the services that the node should lose.
+  const rests = new Map<number, string[]>([
+    ...groupBy(others, (name) => goodRevision(good, name)),
+    [good.active, []],
+  ]);
+  const rest = [...rests].map(([revision, names]) => ({
+    node,
+    names,
+    revision,
+    attempt: restAttempt,
+    undo: false,
+  }));
+  return [...rest, ...parts.values()].sort((a, b) => a.attempt - b.attempt);
 }
 
 /** The revisions that a target refers to. */

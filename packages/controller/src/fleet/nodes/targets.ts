@@ -31,7 +31,7 @@ export interface TargetChange {
   readonly node: string;
   /** 0: the node has nothing to return to. */
   readonly revision: number;
-  /** The last revision that the node was known to run; 0: none. */
+  /** Where the next rollout returns the node to if it fails. It needn't be the cluster's good version. 0: none. */
   readonly good: number;
   /** Increases with each request. The node then tries again even if the content failed before. */
   readonly attempt: number;

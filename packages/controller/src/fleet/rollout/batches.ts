@@ -1,4 +1,4 @@
-import type { ObservedNode } from '../nodes/observed-node.js';
+import { isSkipped, type ObservedNode } from '../nodes/observed-node.js';
 import { countOf, type Policy } from './policy.js';
 import { isHalfUndone, type RolloutNode, type RolloutState } from './state.js';
 
@@ -37,7 +37,9 @@ function firstBatch(touched: readonly Named[], policy: Policy): { nodes: readonl
   if (strategy === 'one-by-one') return { nodes: touched, first: 1 };
   if (strategy === 'batches') return { nodes: touched, first: countOf(batch, touched.length) };
   if (typeof canary.nodes === 'number' || typeof canary.nodes === 'string') {
-    return { nodes: touched, first: countOf(canary.nodes, touched.length) };
+    // An offline canary would hold up the rollout, and prove nothing.
+    const nodes = touched.toSorted(([, a], [, b]) => Number(isSkipped(a)) - Number(isSkipped(b)));
+    return { nodes, first: countOf(canary.nodes, touched.length) };
   }
   const names = new Set<string>(canary.nodes);
   const chosen = touched.filter(([name]) => names.has(name));

@@ -42,8 +42,10 @@ function withoutSettled(
   entries: readonly (readonly [string, ServiceTarget])[],
   runs: (service: string, entry: ServiceTarget) => boolean,
 ): Target[] {
-  // A rollback skips tasks and the gate, so its entry is needed until the node is back.
-  const settled = new Map(entries.filter(([name, entry]) => !entry.undo || runs(name, entry)));
+  // A rollback and an accepted version skip the gate, so their entries are needed until the node runs them.
+  const settled = new Map(
+    entries.filter(([name, entry]) => !(entry.undo || entry.isAccepted) || runs(name, entry)),
+  );
   if (settled.size === 0) return [];
   const open = [...settled].flatMap(([name, entry]) => (runs(name, entry) ? [] : entry.attempt));
   const services = Object.fromEntries(Object.entries(target.services).filter(([name]) => !settled.has(name)));

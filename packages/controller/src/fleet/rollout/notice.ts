@@ -295,7 +295,13 @@ function undoneWords(state: RolloutState): string {
   if (failed.length > 0)
     return `Its changes were only partly undone: ${steps.length === 0 ? 'a step' : listed([...new Set(steps)], 3)} couldn't be undone on ${nodeNames(failed)}`;
   if (rollbackWords(state) !== '') return '';
-  return hasUndone(state) ? 'Its changes were undone' : 'Nothing was changed';
+  const kept = state.nodes.filter(({ previous }) => previous > state.from && state.from > 0);
+  return sentences(
+    hasUndone(state) ? 'Its changes were undone' : 'Nothing was changed',
+    kept.length === 0
+      ? ''
+      : `The unfinished revision ${Math.max(...kept.map(({ previous }) => previous))} stays on ${nodeNames(kept)}`,
+  );
 }
 
 /** Where a rollback didn't end with a working previous version; empty: nowhere. The nodes' failures have the details. */

@@ -26,6 +26,8 @@ export interface NodeForPlan {
   readonly running: string;
   /** Whether none of its services is unhealthy. */
   readonly healthy: boolean;
+  /** Absent: the rollout won't skip it. */
+  readonly presence?: 'offline';
   /** Services that change and stay on it. */
   readonly services: readonly string[];
   readonly primary?: PrimaryChange;
@@ -96,7 +98,7 @@ export function planRollout(
   };
 }
 
-/** Fields that don't affect the order of the nodes. */
+/** What a plan assumes unless it knows better. */
 const unknown: Omit<ObservedNode, 'site' | 'rank' | 'hash' | 'back' | 'running' | 'healthy'> = {
   presence: 'connected',
   failed: null,

@@ -11,6 +11,7 @@ import { putJson, type Stored } from '../../base/store/json.js';
 import { keys } from '../../base/store/keys.js';
 import type { Compare, Store, Write } from '../../base/store/store.js';
 import type { Manifests, RevisionContent } from '../../records/manifests/manifests.js';
+import { entryAt } from '../../records/manifests/mixed-manifests.js';
 import type { Head, Revisions } from '../../records/manifests/revisions.js';
 import type { EventBus } from '../nodes/event-bus.js';
 import type { Nodes } from '../nodes/nodes.js';
@@ -35,7 +36,7 @@ export interface RolloutsDeps extends ServiceChangesDeps {
   readonly manifests: ServiceChangesDeps['manifests'] & Pick<Manifests, 'prepared'>;
   readonly targets: Targets;
   readonly revisions: Pick<Revisions, 'head' | 'record' | 'view' | 'removal'>;
-  readonly nodes: Pick<Nodes, 'targetsChanged' | 'places'>;
+  readonly nodes: Pick<Nodes, 'targetsChanged' | 'places' | 'place'>;
   /** How many rollouts change nodes at once. Default: 1. */
   readonly limit?: number;
   /** Default: there are none. */
@@ -277,12 +278,22 @@ export class Rollouts {
     const before = this.find(state.revision);
     if (before === undefined) throw noRollout(state.revision);
     const targets = changes.map((change) =>
-      withChange(this.#deps.targets.get(change.node), change, state, this.#head),
+      withChange(this.#deps.targets.get(change.node), change, state, this.#head, this.#hasOn(change.node)),
     );
     const succeeds = state.status === 'succeeded' && before.status !== 'succeeded';
     const { services: _, ...rest } = this.#head;
     const head = succeeds ? { ...rest, ...(await this.changes.goodAfter(state)) } : undefined;
     await this.#mustStore({ states: [state], targets, writes, ...(head && { head }) }, state.revision);
+  }
+
+  /** Returns whether a node has a service in a prepared revision. If that can't be compiled for it, it may. */
+  #hasOn(node: string): (service: string, revision: number) => boolean {
+    const place = this.#deps.nodes.place(node);
+    return (service, revision) => {
+      if (place === undefined) return true;
+      const compiled = this.#deps.manifests.at(place, revision);
+      return ShoalError.is(compiled) || entryAt(compiled, service) !== undefined;
+    };
   }
 
   /** Stores targets that aren't part of a rollout, then acts on them. */

@@ -66,8 +66,8 @@ export class ServiceChanges {
    * alone. Then each rollout has to own these as well: all that there are. Otherwise none.
    */
   async withoutVersion(content: RevisionContent): Promise<string[]> {
-    const { lastSuccess, running } = this.#versions();
-    if (lastSuccess > 0 && !this.#deps.targets.all.some(({ suspended }) => suspended)) return [];
+    const { lastSuccess, isRecovering, running } = this.#versions();
+    if (lastSuccess > 0 && !isRecovering) return [];
     const all = [...(await this.#names(content.spec)), ...running.flatMap(({ services }) => services)];
     return [...all.filter((name) => name !== settingsUnit), ...(await this.leftovers())];
   }
@@ -114,20 +114,26 @@ export class ServiceChanges {
 
   /** The services that a rollout has left changed on some nodes, although it didn't succeed. */
   async leftovers(): Promise<string[]> {
+    const { running, rollouts } = this.#versions();
+    const owned = new Set(running.flatMap(({ services }) => services));
+    const notUndone = rollouts.filter((one) => hasFailed(one) && !one.undone && !one.queued);
+    const found = [...(await this.leftOnNodes()), ...notUndone.flatMap(({ services }) => services)];
+    return [...new Set(found)].filter((name) => !owned.has(name));
+  }
+
+  /** Those of them that a node's target keeps from their good version. */
+  async leftOnNodes(): Promise<string[]> {
     const { manifests, nodes, targets } = this.#deps;
     const versions = this.#versions();
     const owned = new Set(versions.running.flatMap(({ services }) => services));
     for (const revision of targets.revisions()) await manifests.prepare(revision);
-    const onNodes = nodes.places().flatMap((place) => {
+    return nodes.places().flatMap((place) => {
       const target = targets.get(place.name);
       const entries = Object.entries(target?.services ?? {}).filter(([name]) => !owned.has(name));
       return entries.flatMap(([name, entry]) =>
         isLeftover(place, name, entry, versions, manifests) ? name : [],
       );
     });
-    const notUndone = versions.rollouts.filter((one) => hasFailed(one) && !one.undone && !one.queued);
-    const found = [...onNodes, ...notUndone.flatMap(({ services }) => services)];
-    return [...new Set(found)].filter((name) => !owned.has(name));
   }
 
   /** Whether a queued revision contains or relies on something that a failed rollout had changed. */

@@ -11,7 +11,7 @@ import { hasFailed, unitsOf } from './state.js';
 
 export interface ServiceVersionsDeps {
   readonly manifests: Pick<Manifests, 'prepared' | 'content'>;
-  readonly targets: Pick<Targets, 'get'>;
+  readonly targets: Pick<Targets, 'get' | 'all'>;
 }
 
 /**
@@ -53,7 +53,7 @@ export class ServiceVersions {
     return this.wanted || this.latest;
   }
 
-  /** The version that last succeeded; 0: nothing has succeeded yet. */
+  /** Some revision that has the service as it last succeeded; 0: nothing has succeeded yet. */
   goodOf(service: string): number {
     return goodRevision(this.#head, service);
   }
@@ -72,6 +72,11 @@ export class ServiceVersions {
   /** The version that a node should run. */
   onNode(node: string, service: string): number {
     return targetRevision(this.#deps.targets.get(node), service, this.#head);
+  }
+
+  /** Whether some node has no target although a rollout has succeeded. It may then run anything. */
+  get isRecovering(): boolean {
+    return this.lastSuccess > 0 && this.#deps.targets.all.some(({ suspended }) => suspended);
   }
 
   /** The revisions that have the good versions. */

@@ -99,7 +99,7 @@ class Controller {
     this.rollouts = new Rollouts({
       ...common,
       store: cluster.store.withTransact((transaction) => this.#transact(transaction)),
-      nodes: { places: () => [], targetsChanged: async (names) => this.#act(names) },
+      nodes: { places: () => [], place: () => undefined, targetsChanged: async (names) => this.#act(names) },
       stepEvents: { list: async () => [] },
       events: { publish: () => undefined },
     });

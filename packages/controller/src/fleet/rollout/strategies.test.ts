@@ -118,10 +118,16 @@ t.test('a canary is promoted automatically after being healthy for some time', a
   t.same([state.status, under(state)], ['running', ['n1']]);
 });
 
+t.test("an offline node isn't chosen as the canary", async (t) => {
+  const world = worldOf(3);
+  world.change('n0', { presence: 'offline' });
+  t.same(under(world.begin({ strategy: 'canary' })), ['n1']);
+});
+
 t.test("a canary whose nodes are all offline isn't promoted", async (t) => {
   const world = worldOf(3);
   world.change('n0', { presence: 'offline' });
-  let state = world.begin({ strategy: 'canary' });
+  let state = world.begin({ strategy: 'canary', canary: { nodes: ['n0'] } });
   t.same([state.status, under(state)], ['running', []]);
   t.equal(rolloutView(state).message, 'The canary n0 is offline.');
   world.change('n0', { presence: 'connected' });

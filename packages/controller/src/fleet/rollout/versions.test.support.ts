@@ -13,5 +13,5 @@ export function versionsOf(
     prepared: (revision: number) => (revision > 0 ? content : undefined),
     content: async () => content as RevisionContent,
   };
-  return new ServiceVersions(head, rollouts, { manifests, targets: { get: () => undefined } });
+  return new ServiceVersions(head, rollouts, { manifests, targets: { get: () => undefined, all: [] } });
 }

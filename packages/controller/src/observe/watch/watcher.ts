@@ -171,8 +171,14 @@ export class Watcher {
   }
 
   /** The gate for an offer; undefined if it isn't part of a current rollout. */
-  gate({ node, revision, batch }: TargetPart, { services }: Manifest): GatePolicy | undefined {
+  gate(
+    { node, revision, batch }: TargetPart,
+    { services }: Manifest,
+    changed: readonly string[],
+  ): GatePolicy | undefined {
     const state = this.#deps.rollouts.find(revision);
+    // A node that was offline may have missed other rollouts too, for which this one's gate could be too lenient.
+    if (!changed.every((name) => state?.services.includes(name))) return undefined;
     const names = services.map(({ name }) => name);
     return state && this.#watches.get(revision)?.gate(state, node, batch, names);
   }

@@ -109,6 +109,7 @@ export class FakeAgent {
   gossipAddress = '127.20.9.9:9896';
   readonly offers: Manifest[] = [];
   readonly received: ControllerMessage__Output[] = [];
+  readonly #byHash = new Map<string, Manifest>();
   readonly #link: InstanceType<Grpc['Link']>;
   #stream: ClientDuplexStream<AgentMessage, ControllerMessage__Output> | undefined;
   #sequence = 0;
@@ -118,7 +119,10 @@ export class FakeAgent {
 
   constructor(address: string, identity: FakeIdentity) {
     this.identity = identity;
-    this.#link = new (services().Link)(address, credentialsOf(identity), controllerChannelOptions);
+    this.#link = new (services().Link)(address, credentialsOf(identity), {
+      ...controllerChannelOptions,
+      'grpc.max_receive_message_length': 16 * 1024 * 1024,
+    });
   }
 
   /** Opens the control stream; resolves with the welcome. */
@@ -203,13 +207,15 @@ export class FakeAgent {
 
   #offered(offer: Offer__Output): void {
     const { delta, hash, revision, attempt } = offer;
-    const held = this.offers.find((manifest) => manifestHash(manifest) === delta?.base);
+    const held = this.#byHash.get(delta?.base ?? '');
     if (delta !== null && (this.refusesDeltas || held === undefined)) {
       this.send({ fullOffer: { revision, hash, reason: 'test' } });
       return;
     }
     this.#attempt = attempt;
-    this.offers.push(this.#manifestOf(offer, held));
+    const manifest = this.#manifestOf(offer, held);
+    this.offers.push(manifest);
+    this.#byHash.set(manifestHash(manifest), manifest);
     const event = {
       revision,
       hash,

@@ -47,6 +47,8 @@ export interface ModelWorld {
   readonly logger: Logger;
   /** Seconds. */
   readonly now: number;
+  /** The services whose tasks have run in each rollout. Default: none. */
+  readonly migrated?: readonly string[];
   stored(state: RolloutState): void;
 }
 
@@ -55,12 +57,12 @@ export class ModelController {
   readonly targets: Targets = new Targets();
   readonly rollouts: Rollouts;
   readonly driver: RolloutDriver;
+  readonly offers: Offers;
   readonly queue: SerialQueue = new SerialQueue();
   readonly #world: ModelWorld;
   readonly #entries = new Map<string, Entry>();
   readonly #revisions: Revisions;
   readonly #manifests: Manifests;
-  readonly #offers: Offers;
   #open: readonly number[] = [];
   #changed: (node: string) => void = () => {};
 
@@ -93,7 +95,7 @@ export class ModelController {
     this.#world = world;
     this.#revisions = revisions;
     this.#manifests = manifests;
-    this.#offers = new Offers(common);
+    this.offers = new Offers(common);
     this.rollouts = new Rollouts({
       ...common,
       nodes,
@@ -103,6 +105,7 @@ export class ModelController {
     });
     this.driver = new RolloutDriver({
       ...{ ...common, nodes, rollouts: this.rollouts },
+      migrated: async () => world.migrated ?? [],
       takeBack: ({ services }) => this.#takeBack(services),
       clocks: () => ({ at: world.now * 1000, elapsed: world.now * 1000, boot: '' }),
       monotonic: () => 0,
@@ -174,7 +177,7 @@ export class ModelController {
   }
 
   #reconcile(name: string): void {
-    this.#offers.reconcile(this.#entry(name));
+    this.offers.reconcile(this.#entry(name));
     this.#entry(name).session?.outbox.flush();
     this.#changed(name);
   }
