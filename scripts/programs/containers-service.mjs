@@ -1,10 +1,9 @@
 // The service in the lab's images: `node scripts/programs/containers-service.mjs`. Compiles it if needed, and prints its path.
 import { join } from 'node:path';
-import { compileGo, goRelease } from './go-program.mjs';
+import { compileGo } from './go-program.mjs';
 
 const root = join(import.meta.dirname, '../..');
 
-goRelease({ install: process.env.CI === 'true', oldest: 19 });
 const program = compileGo({
   sources: join(root, 'test/lab/subjects/containers/containers-service'),
   output: join(root, 'out/containers-service/service'),

@@ -1,12 +1,11 @@
 // An etcd that is newer than Debian's: `node scripts/programs/etcd.mjs [--install | --find]`. Compiles it in the version of
-// test/interop/etcd if it is missing, and prints its path as JSON. It needs Go 1.25.
+// test/interop/etcd if it is missing, and prints its path as JSON.
 import { join } from 'node:path';
-import { compileGo, goRelease } from './go-program.mjs';
+import { compileGo } from './go-program.mjs';
 
 const root = join(import.meta.dirname, '../..');
 
 try {
-  goRelease({ install: process.argv.includes('--install'), oldest: 25 });
   const path = compileGo({
     sources: join(root, 'test/interop/etcd'),
     program: 'go.etcd.io/etcd/server/v3',

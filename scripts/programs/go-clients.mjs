@@ -1,12 +1,11 @@
 // Generators of Go clients for gRPC: `node scripts/programs/go-clients.mjs [--install | --find]`. Compiles what is missing, in the
-// versions of test/interop/go-clients, and prints the paths as JSON: {"protoc-gen-go", "protoc-gen-go-grpc"}. It needs Go 1.25.
+// versions of test/interop/go-clients, and prints the paths as JSON: {"protoc-gen-go", "protoc-gen-go-grpc"}.
 import { join } from 'node:path';
-import { compileGo, goRelease } from './go-program.mjs';
+import { compileGo } from './go-program.mjs';
 
 const root = join(import.meta.dirname, '../..');
 
 try {
-  goRelease({ install: process.argv.includes('--install'), oldest: 25 });
   const programs = [compile('protobuf', 'protoc-gen-go'), compile('grpc', 'protoc-gen-go-grpc')];
   console.log(JSON.stringify(Object.fromEntries(programs)));
 } catch (error) {

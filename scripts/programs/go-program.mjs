@@ -4,25 +4,16 @@ import { spawnSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { installPackages } from './debian-packages.mjs';
 
-/** The minor version of the Go 1 that is installed; with `install`, Debian's where there is none. Throws when it's too old. */
-export function goRelease({ install, oldest }) {
-  if (installedRelease() === undefined && install) {
-    const problem = installPackages(['golang-go']);
-    if (problem !== undefined) throw new Error(problem);
-  }
-  const release = installedRelease();
-  if (release === undefined) throw new Error('Go is not installed: apt-get install golang-go');
-  if (release < oldest)
-    throw new Error(`Go 1.${release} is too old, 1.${oldest} is needed: see https://go.dev/doc/install`);
-  return release;
-}
+/** The minor version of Go 1 that the modules below test/ require. */
+const oldest = 27;
 
-function installedRelease() {
+function requireGo() {
   const { stdout } = spawnSync('go', ['version'], { encoding: 'utf8' });
   const minor = /go1\.(\d+)/.exec(stdout ?? '')?.[1];
-  return minor === undefined ? undefined : Number(minor);
+  if (Number(minor) >= oldest) return;
+  const found = minor === undefined ? 'Go is not installed' : `Go 1.${minor} is too old`;
+  throw new Error(`${found}. Install Go 1.${oldest} or newer: https://go.dev/doc/install`);
 }
 
 /** The path of a program, compiled from a folder unless that was done before from the same sources. `args`: more for `go build`. `program`: its package. */
@@ -30,6 +21,7 @@ export function compileGo({ sources, output, what, args, program = '.' }) {
   const path = `${output}-${digestOf(sources)}`;
   if (existsSync(path)) return path;
   if (process.argv.includes('--find')) throw new Error(`${what} is not compiled`);
+  requireGo();
   mkdirSync(dirname(output), { recursive: true });
   console.error(`Compiling ${what} ...`);
   // Under another name first: a test that runs at the same time must not find half a program.

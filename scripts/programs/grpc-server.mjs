@@ -1,11 +1,10 @@
-// Compiles test/interop/grpc-server: `node scripts/programs/grpc-server.mjs [--install]`. Prints its path. It needs Go 1.25.
+// Compiles test/interop/grpc-server: `node scripts/programs/grpc-server.mjs [--install]`. Prints its path.
 import { join } from 'node:path';
-import { compileGo, goRelease } from './go-program.mjs';
+import { compileGo } from './go-program.mjs';
 
 const root = join(import.meta.dirname, '../..');
 
 try {
-  goRelease({ install: process.argv.includes('--install'), oldest: 25 });
   console.log(
     compileGo({
       sources: join(root, 'test/interop/grpc-server'),

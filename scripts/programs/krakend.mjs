@@ -1,13 +1,13 @@
 // The program that tests run as KrakenD: `node scripts/programs/krakend.mjs [--install | --find] [--packages DIR]`. Prints its path as JSON,
 // {"path", "standIn"}: the krakend that SHOAL_KRAKEND names, else the stand-in of test/interop/krakend-stand-in,
-// compiled where it's missing (--install: with Debian's Go where there is none). With --packages, a package repository
+// compiled where it's missing. With --packages, a package repository
 // with two versions of a Debian package krakend around it is made in DIR.
 import { execFileSync } from 'node:child_process';
 import { copyFileSync, existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { lock } from '../shared/lock.mjs';
-import { compileGo, goRelease } from './go-program.mjs';
+import { compileGo } from './go-program.mjs';
 
 const root = join(import.meta.dirname, '../..');
 const sources = join(root, 'test/interop/krakend-stand-in');
@@ -36,7 +36,6 @@ try {
 }
 
 function standIn(version) {
-  goRelease({ install: flags.install, oldest: 19 });
   return compileGo({
     sources,
     output: join(root, `out/krakend/krakend-${version}`),

@@ -1,11 +1,10 @@
 // The application of examples/miniflux: `node scripts/programs/miniflux.mjs`. Compiles what is missing, in the versions of
-// test/interop/miniflux-*, and prints the paths as JSON, by version. It needs Go 1.26.
+// test/interop/miniflux-*, and prints the paths as JSON, by version.
 import { join } from 'node:path';
-import { compileGo, goRelease } from './go-program.mjs';
+import { compileGo } from './go-program.mjs';
 
 const root = join(import.meta.dirname, '../..');
 
-goRelease({ install: process.env.CI === 'true', oldest: 26 });
 const programs = ['2.3.5', '2.3.6'].map((version) => [
   version,
   compileGo({

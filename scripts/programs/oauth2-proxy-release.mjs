@@ -1,15 +1,14 @@
 // The version of oauth2-proxy that its blueprint downloads by default: `node scripts/programs/oauth2-proxy-release.mjs`.
-// Compiles it if needed, packs it as its makers do, and prints the path of that archive. It needs Go 1.26.
+// Compiles it if needed, packs it as its makers do, and prints the path of that archive.
 import { execFileSync } from 'node:child_process';
 import { existsSync, renameSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
-import { compileGo, goRelease } from './go-program.mjs';
+import { compileGo } from './go-program.mjs';
 
 const root = join(import.meta.dirname, '../..');
 const version = 'v7.15.6';
 const source = 'github.com/oauth2-proxy/oauth2-proxy/v7';
 
-goRelease({ install: process.env.CI === 'true', oldest: 26 });
 const program = compileGo({
   sources: join(root, 'test/interop/oauth2-proxy'),
   program: source,

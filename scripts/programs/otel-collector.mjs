@@ -1,13 +1,11 @@
 // A small OpenTelemetry Collector for tests: `node scripts/programs/otel-collector.mjs [--install]`. Compiles it from
-// test/interop/otel-collector if it is missing, and prints its path. It needs Go 1.25.
-// With --install, Debian's Go is installed where there is none.
+// test/interop/otel-collector if it is missing, and prints its path.
 import { join } from 'node:path';
-import { compileGo, goRelease } from './go-program.mjs';
+import { compileGo } from './go-program.mjs';
 
 const root = join(import.meta.dirname, '../..');
 
 try {
-  goRelease({ install: process.argv.includes('--install'), oldest: 25 });
   const path = compileGo({
     sources: join(root, 'test/interop/otel-collector'),
     output: join(root, 'out/otel-collector/otel-collector'),

@@ -1,13 +1,11 @@
 // Let's Encrypt's ACME server for tests, and its DNS server: `node scripts/programs/pebble.mjs [--install | --find]`. Compiles what is
-// missing, in the version of test/interop/pebble, and prints the paths as JSON: {"pebble", "dns"}. It needs Go 1.25.
-// With --install, Debian's Go is installed where there is none.
+// missing, in the version of test/interop/pebble, and prints the paths as JSON: {"pebble", "dns"}.
 import { join } from 'node:path';
-import { compileGo, goRelease } from './go-program.mjs';
+import { compileGo } from './go-program.mjs';
 
 const root = join(import.meta.dirname, '../..');
 
 try {
-  goRelease({ install: process.argv.includes('--install'), oldest: 25 });
   console.log(JSON.stringify({ pebble: compile('pebble'), dns: compile('pebble-challtestsrv') }));
 } catch (error) {
   console.error(error.message);

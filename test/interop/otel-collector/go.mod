@@ -1,6 +1,6 @@
 module shoal.test/otel-collector
 
-go 1.25.0
+go 1.27.0
 
 require (
 	github.com/open-telemetry/opentelemetry-collector-contrib/exporter/fileexporter v0.155.0

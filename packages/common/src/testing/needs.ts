@@ -165,7 +165,7 @@ export const knownNeeds: Readonly<Record<NeedName, Need>> = {
   'firefox-esr': debian('firefox-esr', '/usr/bin/firefox-esr'),
   fish: debian('fish', '/bin/fish'),
   git: debian('git', 'git'),
-  go: { remedy: 'install Go 1.21 or newer', isMet: () => findProgram('go') !== undefined },
+  go: { remedy: 'install Go 1.27 or newer', isMet: () => findProgram('go') !== undefined },
   gpg: debian('gpg gpg-agent', 'gpg', 'gpg-agent'),
   haproxy: debian('haproxy socat', 'haproxy', 'socat'),
   iproute2: debian('iproute2', 'ip', 'ss'),
