@@ -1,6 +1,4 @@
 import { execFile, spawnSync } from 'node:child_process';
-import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { installed, needs } from '@shoal/common/testing/needs';
 import t from 'tap';
 import { root, sourceFiles } from '../runner/repository.js';
@@ -35,13 +33,4 @@ t.test('shell scripts', { skip: needs('actionlint') }, async (t) => {
     encoding: 'utf8',
   });
   t.strictSame([status, stdout], [0, '']);
-});
-
-// Once Node 20 has optimized a caller of it, it refuses addresses such as https://bücher.example. URL.parse doesn't.
-t.test('no package calls URL.canParse', async (t) => {
-  const sources = sourceFiles().filter((path) => /^packages\/.*\.ts$/.test(path));
-  t.strictSame(
-    sources.filter((path) => readFileSync(join(root, path), 'utf8').includes('URL.canParse')),
-    [],
-  );
 });

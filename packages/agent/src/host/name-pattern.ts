@@ -3,7 +3,7 @@ import { basename, dirname, join } from 'node:path';
 import { escapeText } from '@shoal/common';
 
 /*
- * Node 20 has no glob, and libraries give a meaning to `?`, `[` and `{`, which are plain characters in these paths.
+ * Node's glob and libraries give a meaning to `?`, `[` and `{`, which are plain characters in these paths.
  */
 
 /** Whether a path with `*` can match several files. */

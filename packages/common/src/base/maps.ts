@@ -1,4 +1,7 @@
-/** The value of a key in a `Map` or `WeakMap`. A missing one is created and stored. */
+/**
+ * The value of a key in a `Map` or `WeakMap`. A missing one is created and stored. Some of the console's browsers lack
+ * `getOrInsertComputed`.
+ */
 export function getOrAdd<K, V>(
   map: { get(key: K): V | undefined; set(key: K, value: V): unknown },
   key: NoInfer<K>,
@@ -12,11 +15,9 @@ export function getOrAdd<K, V>(
   return value;
 }
 
-/** Like `Map.groupBy`, which Node.js 20 lacks. Keys and items keep their order. */
+/** `Map.groupBy`, with a type that says that no group is empty. Keys and items keep their order. */
 export function groupBy<T, K>(items: Iterable<T>, keyOf: (item: T) => K): Map<K, [T, ...T[]]> {
-  const groups = new Map<K, T[]>();
-  for (const item of items) getOrAdd(groups, keyOf(item), () => []).push(item);
-  return groups as Map<K, [T, ...T[]]>;
+  return Map.groupBy(items, (item) => keyOf(item)) as Map<K, [T, ...T[]]>;
 }
 
 /** The first item for each key, in their order. */

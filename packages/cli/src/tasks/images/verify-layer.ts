@@ -5,8 +5,8 @@ import type { FoundLayer } from './find-images.js';
 import { magic, peek } from './open-archive.js';
 
 /**
- * Resolves with a layer's size without compression; undefined if it doesn't match its digest. Node.js 20 can't
- * unpack zstd, so such a layer is verified and counted as it is.
+ * Resolves with a layer's size without compression; undefined if it doesn't match its digest. A layer with
+ * zstd is verified and counted as it is.
  */
 export async function verifyLayer(layer: FoundLayer): Promise<number | undefined> {
   const { head, all } = await peek(layer.read());

@@ -1,6 +1,6 @@
 import { ShoalError } from '../../base/errors/shoal-error.js';
 
-/* The package canonicalize needs Node 22, and signatures depend on these exact bytes. */
+/* Not a library: stored hashes and signatures depend on these exact bytes, so no update may change them. */
 
 /**
  * Canonical JSON (RFC 8785, JCS), so that equal values have the same bytes to hash and sign. Members are
