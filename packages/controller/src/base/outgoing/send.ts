@@ -185,7 +185,8 @@ async function exchange(url: URL, request: Outgoing, limits: Limits) {
       signal,
     });
     let tunnel = 200;
-    sent.on('proxyConnect', ({ statusCode }: { statusCode: number }) => (tunnel = statusCode));
+    // Plain HTTP needs no tunnel, so its event has no status.
+    sent.on('proxyConnect', ({ statusCode = 200 }: { statusCode?: number }) => (tunnel = statusCode));
     // Errors after the headers also end the body, and are reported from there.
     sent.on('error', () => undefined);
     void write(sent, request, limits);
