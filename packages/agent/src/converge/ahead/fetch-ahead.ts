@@ -22,6 +22,8 @@ export interface FetchAheadOptions {
 interface Fetch {
   readonly revision: number;
   readonly end: AbortController;
+  /** Those for which it has begun to fetch something. */
+  readonly services: ReadonlySet<string>;
   /** Never rejects. */
   readonly done: Promise<void>;
 }
@@ -50,7 +52,8 @@ export class FetchAhead {
       if (offered() >= revision || this.#fetch?.revision === revision) return;
       await this.drop();
       const end = new AbortController();
-      this.#fetch = { revision, end, done: this.#fetchAll(services, end.signal) };
+      const begun = new Set<string>();
+      this.#fetch = { revision, end, services: begun, done: this.#fetchAll(services, begun, end.signal) };
       const expire = async (): Promise<undefined> => {
         if (!end.signal.aborted) await this.drop();
       };
@@ -59,16 +62,17 @@ export class FetchAhead {
   }
 
   /**
-   * Call it before an attempt fetches. It waits for the fetching for the attempt's revision. It ends any other, unless
-   * `keepsOther`: that may be for a rollout beside this one.
+   * Call it before an attempt fetches. It waits for the fetching for the attempt's revision. It ends any other. With
+   * `service`, it keeps one that isn't about this service, since that may be for a rollout beside this one.
    */
   async finish(
     revision: number,
     { signal, superseded, output }: StepContext,
-    keepsOther = false,
+    service?: string,
   ): Promise<void> {
     const fetch = this.#fetch;
-    if (fetch?.revision !== revision) return keepsOther ? undefined : await this.drop();
+    if (fetch?.revision !== revision)
+      return service === undefined || fetch?.services.has(service) ? await this.drop() : undefined;
     const ended = AbortSignal.any([signal, ...(superseded ? [superseded] : [])]);
     this.#output = output;
     await Promise.race([fetch.done, aborted(ended)]);
@@ -87,7 +91,11 @@ export class FetchAhead {
     await rm(this.#options.host.paths.ahead, { recursive: true, force: true });
   }
 
-  async #fetchAll(services: readonly RenderedService[], signal: AbortSignal): Promise<void> {
+  async #fetchAll(
+    services: readonly RenderedService[],
+    begun: Set<string>,
+    signal: AbortSignal,
+  ): Promise<void> {
     const { host, secrets, logger } = this.#options;
     const output = (line: string): void => this.#output?.(line);
     try {
@@ -95,6 +103,7 @@ export class FetchAhead {
         const context = { ...checkContext(service, host, signal), output };
         for (const step of service.steps.filter(isFetched)) {
           if ((await checkStep(step, context)).holds) continue;
+          begun.add(service.name);
           await fetchStep(step, context, host);
           logger.info({ service: service.name, step: step.id }, 'fetched ahead');
         }

@@ -252,7 +252,11 @@ export class ServiceChange {
     this.#fetched.add(step.id);
     // What was fetched ahead belongs to the running revision.
     if (isFetched(step) && (rules.isRelease || revisions().length === 0))
-      await ahead.finish(journal.begin.revision, context, step.type === 'download' && rules.isRelease);
+      await ahead.finish(
+        journal.begin.revision,
+        context,
+        step.type === 'download' && rules.isRelease ? this.#service.name : undefined,
+      );
     const ready = (): Promise<void> => readyStep(step, context);
     await (step.type === 'image' ? locks.forStep('image', ready, { signals }) : ready());
   }

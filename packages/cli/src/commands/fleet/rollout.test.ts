@@ -255,7 +255,7 @@ web      others (12)       120.0    ?    ?       -  12 ms       -
   t.match(rolloutTable([partly], plain), /failed +partly /);
   t.match(
     rolloutTable([promoted], plain),
-    'REVISION  STATUS              UNDONE  STRATEGY  NODES   STARTED  TOOK  SERVICES\n       7  awaiting-promotion  -       canary    1 of 3  0s ago      -  -\n',
+    'REVISION  STATUS              UNDONE  STRATEGY  NODES   STARTED  TOOK  SERVICES\n       7  awaiting-promotion  -       canary    1 of 2  0s ago      -  -\n',
   );
 });
 
