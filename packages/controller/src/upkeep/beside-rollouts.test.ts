@@ -65,9 +65,9 @@ async function cluster(t: Test) {
     shop: onBoth('shop', { needs: ['web'] }),
     blog: { blueprint: 'blog', nodes: ['c'] },
   };
-  const release = async (name: string, body: string, more = {}) => {
+  const release = async (name: string, body: string, more = {}, rollout = {}) => {
     services[name] = { ...onBoth(name), ...services[name], params: { body }, ...more };
-    const spec = { cluster: 'shoal', rollout: { watch: '0s' }, services };
+    const spec = { cluster: 'shoal', rollout: { watch: '0s', ...rollout }, services };
     return (await apply(controller, JSON.stringify(spec))).revision;
   };
   await ended(controller, await release('web', 'one'));
@@ -152,6 +152,38 @@ t.test('a release waits for the node that a restart is changing, and then goes f
   await ended(controller, revision);
   await pass(b, 1);
 });
+
+const stopped = { service: 'web', process: 'stopped', health: 'unknown', stopped: true };
+const serving = { service: 'web', process: 'running', health: 'healthy' };
+
+/** Releases `web`, and resolves when the rollout waits because that instance is down on a. */
+async function stall({ a, nodes, rollouts, release }: Awaited<ReturnType<typeof cluster>>, down: object) {
+  a.sendReport({ services: [down] });
+  await until('its report', () => nodes.view('a').services.length > 0);
+  const revision = await release('web', 'two', {}, { maxUnavailable: 1 });
+  await until('the wait', () => rollouts.find(revision)?.waits.includes('maxUnavailable'));
+  return revision;
+}
+
+for (const [command, down] of [
+  ['start', stopped],
+  ['restart', { ...serving, health: 'unhealthy' }],
+] as const)
+  t.test(`a ${command} brings back the instance that a rollout waits for`, async (t) => {
+    const all = await cluster(t);
+    const { controller, a, b, control, statusOf } = all;
+    const revision = await stall(all, down);
+    t.match((await control('shop')).waits, 'Waiting for the rollout', 'an earlier command waits');
+    await control('web', command);
+    await answer(a, 2, 'prepare');
+    t.same(tasksOf(b), []);
+    a.sendReport({ services: [serving] });
+    await answer(a, 2, 'work check');
+    await ended(controller, revision);
+    for (const agent of [a, b]) await pass(agent, 1);
+    await pass(b, 2);
+    t.equal(await statusOf(2), 'succeeded');
+  });
 
 t.test('an undo is accepted during the restart of its service, and passes it', async (t) => {
   const { controller, operations, a, control, release, statusOf } = await cluster(t);

@@ -21,6 +21,7 @@ import type { Store } from '../../base/store/store.js';
 import type { DrainRequests } from '../../fleet/nodes/drain-requests.js';
 import { gateOf, observationMs, type Strictness } from '../../fleet/nodes/gate.js';
 import type { Nodes } from '../../fleet/nodes/nodes.js';
+import { isHealthy } from '../../fleet/nodes/report.js';
 import { type Claim, longestQueue } from '../../fleet/rollout/overlap.js';
 import { waitHint } from '../../fleet/rollout/requests.js';
 import type { Rollouts } from '../../fleet/rollout/rollouts.js';
@@ -274,7 +275,7 @@ export class Maintenance {
   }
 
   #work(): Work {
-    const { rollouts, now } = this.#deps;
+    const { rollouts, nodes, now } = this.#deps;
     const contents = [rollouts.versions.goodContent ?? []].flat();
     // Many hosts run the same services.
     const claims = new Map<string, Claim>();
@@ -290,6 +291,10 @@ export class Maintenance {
           needs: awaitedServices(services, contents),
         }));
       },
+      isDown: (service, node) =>
+        (nodes.measured(node)?.services ?? []).some(
+          (one) => one.service === service && (one.stopped || !isHealthy({ services: [one] })),
+        ),
     };
   }
 

@@ -29,6 +29,7 @@ const workOf = (at: number, runs: Run[], rollouts: RolloutState[] = []): Work =>
   rollouts,
   watched: [],
   claimOf: () => ({ services: ['web'] }),
+  isDown: (_, node) => node === 'down',
 });
 
 t.test(
@@ -60,4 +61,26 @@ t.test('a run gives up after both it and a canary have waited for an hour', asyn
 t.test('an automatic restart never waits, because it may no longer be safe afterwards', async (t) => {
   const run = runOf('service', 'preparing', { automatic: 'true' });
   t.match(nodeWaits(run, 'a', workOf(0, [run], [rolloutOf({})])), { givesUp: true });
+});
+
+t.test('only starts and commands for instances that are down pass a rollout that stands still', async (t) => {
+  const passes = (params: object, rollout: object) =>
+    ['a', 'down'].filter((node) => {
+      const run = runOf('service', 'pending', { service: 'web', ...params });
+      return !nodeWaits(run, node, workOf(0, [run], [rolloutOf(rollout)]));
+    });
+  for (const status of ['running', 'paused', 'awaiting-promotion']) {
+    t.same(passes({ command: 'start' }, { status }), ['a', 'down'], status);
+    t.same(passes({ command: 'restart' }, { status }), ['down'], status);
+    t.same(passes({ command: 'restart', automatic: 'true' }, { status }), [], status);
+    t.same(passes({ command: 'start' }, { status, nodes: [{ status: 'offered' }] }), [], status);
+  }
+});
+
+t.test('a start follows its stop on each node, although the stop waits for a rollout', async (t) => {
+  const stop = runOf('service', 'pending', { service: 'web', command: 'stop' });
+  const start = { ...runOf('service', 'pending', { service: 'web', command: 'start' }), id: 2 };
+  const work = workOf(0, [stop, start], [rolloutOf({})]);
+  t.match(nodeWaits(start, 'a', work), { what: 'maintenance run 1' });
+  t.notOk(nodeWaits(start, 'down', work), 'the stop is done there');
 });

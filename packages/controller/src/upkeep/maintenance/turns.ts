@@ -14,6 +14,7 @@ import { isChanging, isOpen, type Run, type RunNode, type Wait } from './run.js'
  *
  * - A rollout waits until those nodes are done (`rolloutWaits`).
  * - A run begins no node that overlaps with a started rollout, or with another run (`nodeWaits`).
+ * - A rollout may itself be waiting for an instance that is down, so the command for that instance passes (`mayPass`).
  *
  * A node that is being changed waits for nothing here, and has a time limit. So no cycle of waits can form.
  */
@@ -40,6 +41,8 @@ export interface Work {
   readonly watched: readonly RolloutState[];
   /** What a run interrupts on a node: its one service, or all of the host's. */
   claimOf(run: Contender, node: string): Claim;
+  /** Whether a service is stopped or unhealthy on a node. */
+  isDown(service: string, node: string): boolean;
 }
 
 /** Why two claims can't be changed at the same time, as a clause; undefined if they can. */
@@ -102,9 +105,26 @@ export function nodeWaits(run: Contender, node: string, work: Work): Wait | unde
   return wait && run.params['automatic'] ? { ...wait, givesUp: true } : wait;
 }
 
+function isInstanceDown({ params: { service, automatic } }: Contender, node: string, work: Work): boolean {
+  return service !== undefined && !automatic && work.isDown(service, node);
+}
+
+/** Whether a command goes ahead of a rollout that changes no node now. It does if it interrupts nothing that serves. */
+function mayPass(run: Contender, node: string, state: RolloutState, work: Work): boolean {
+  const isHarmless = run.params['command'] === 'start' || isInstanceDown(run, node, work);
+  return isHarmless && !state.nodes.some(isInProgress);
+}
+
+/** Whether all remaining nodes of a run wait for rollouts. */
+function isBehindRollout(run: Run, work: Work): boolean {
+  const open = run.nodes.filter(isOpen);
+  return open.length > 0 && open.every(({ node }) => waitForRollout(run, node, work) !== undefined);
+}
+
 function waitForRollout(run: Contender, node: string, work: Work): Wait | undefined {
   // The watch would blame its release for a bad update. A person may know better, but an automatic restart can wait.
   for (const state of [...work.rollouts, ...(run.params['automatic'] ? work.watched : [])]) {
+    if (mayPass(run, node, state, work)) continue;
     const what = `the rollout of revision ${state.revision}`;
     if (run.kind === 'upgrade') {
       if (blocksUpgrade(state)) return { what, why: 'it is changing nodes' };
@@ -130,7 +150,9 @@ function waitForRun(run: Contender, node: string, work: Work): Wait | undefined 
   for (const other of others) {
     if (other.kind === 'upgrade') return { what: nameOf(other), why: 'it restarts the agents' };
     // Commands keep their order, so that a start follows its stop. They are short, so hosts wait for all of them.
-    const goesFirst = other.kind === 'service' && (run.kind !== 'service' || other.id < run.id);
+    const isEarlier = other.kind === 'service' && (run.kind !== 'service' || other.id < run.id);
+    // The earlier command may wait for a rollout that waits for this instance.
+    const goesFirst = isEarlier && !(isInstanceDown(run, node, work) && isBehindRollout(other, work));
     // A command claims the same on each of its nodes.
     for (const one of goesFirst ? other.nodes.slice(0, 1) : other.nodes.filter(isChanging)) {
       const why = overlapOf(work.claimOf(run, node), work.claimOf(other, one.node));
