@@ -218,6 +218,106 @@ for (const [step, claim] of Object.entries(claims))
     }),
   );
 
+/** Offers these services to a node that catches up, while each of `released` has a rollout. */
+function catchUp(host: Scene, services: ManifestService[], ...released: string[]): void {
+  const attempt = host.manifests.length + 1;
+  const rest = { revision: 2, attempt: 2, gate: { observeMs: 500 } };
+  const parts = released.map((name) => ({ ...rest, services: [name], revision: 3, attempt }));
+  host.offer(manifestOf(3, ...services), [rest, ...parts]);
+}
+
+/** The services of the builds and first health checks so far. */
+const steps = ({ actions }: Scene): string =>
+  actions.flatMap(({ name }) => /^(?:build|health) (\w)/.exec(name)?.[1] ?? []).join('');
+
+const [c1, d1] = [plain('c', '1'), plain('d', '1')];
+for (const released of [['a'], ['b'], ['d'], ['c', 'a']])
+  t.test(
+    `a node that joins during the release of ${released.join(' and ')} installs its services in order`,
+    scene(async (host) => {
+      const services = [a1, b1, c1, d1];
+      host.hanging.add('build a 1');
+      catchUp(host, services);
+      await host.expect('the first build', () => host.running.has('build a 1'));
+      const next = services.map((one) => (released.includes(one.name) ? plain(one.name, '2') : one));
+      host.actions.length = 0;
+      catchUp(host, next, ...released);
+      host.hanging.clear();
+      for (const service of next) await host.runs(service);
+      host.check(`one after another: ${steps(host)}`, steps(host) === 'aabbccdd');
+    }, []),
+  );
+
+t.test(
+  'a node that joins installs the services of several good revisions in order',
+  scene(async (host) => {
+    const rest = { revision: 3, attempt: 2, gate: { observeMs: 500 } };
+    host.offer(manifestOf(3, a1, b1, c1, d1), [{ ...rest, revision: 2, services: ['b', 'd'] }, rest]);
+    for (const service of [a1, b1, c1, d1]) await host.runs(service);
+    host.check(`one after another: ${steps(host)}`, steps(host) === 'aabbccdd');
+  }, []),
+);
+
+t.test(
+  'a release is tried although an earlier service of a joining node fails',
+  scene(async (host) => {
+    catchUp(host, [plain('a', 'bad'), b2, c1], 'b');
+    await host.fails(plain('a', 'bad'));
+    await host.runs(b2);
+    await host.runs(c1);
+    host.did('build a bad', 1);
+  }, []),
+);
+
+const onPort = (service: ManifestService, port: number): ManifestService => ({
+  ...service,
+  params: { ...service.params, port },
+  ports: [{ name: 'http', port: '{{ params.port }}' }],
+});
+for (const [how, rest] of Object.entries({ removes: [], moves: [onPort(a2, 18998)] }))
+  t.test(
+    `a node that returns ${how} a service before a release takes its port`,
+    scene(
+      async (host) => {
+        const added = onPort(b2, 18999);
+        catchUp(host, [added, ...rest], 'b');
+        await host.runs(added);
+      },
+      [onPort(a1, 18999)],
+    ),
+  );
+
+const usingA = (service: ManifestService): ManifestService => ({ ...service, tunnels: ['a'] });
+t.test(
+  'a node that returns only holds back the release that uses a changing service',
+  scene(
+    async (host) => {
+      const c2 = plain('c', '2');
+      host.hanging.add('build a 2');
+      catchUp(host, [a2, d1, usingA(b2), c2], 'b', 'c');
+      await host.runs(c2);
+      await host.pass(5000);
+      host.did('build b 2', 0);
+      host.check('b is reported as changing', host.of('b').state === 'CONVERGING');
+      host.hanging.clear();
+      await host.runs(usingA(b2));
+    },
+    [a1, usingA(b1), c1],
+  ),
+);
+
+t.test(
+  'new services that share an unchanged one are released side by side',
+  scene(
+    async (host) => {
+      host.hanging.add('build b 1');
+      catchUp(host, [a1, usingA(b1), usingA(c1)], 'b', 'c');
+      await host.runs(usingA(c1));
+    },
+    [a1],
+  ),
+);
+
 const refused = app('bad', '2');
 const refusals: Record<string, (host: Scene) => Promise<void>> = {
   'as a part': async (host) => {

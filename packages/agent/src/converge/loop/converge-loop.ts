@@ -13,6 +13,7 @@ import type { Outcome } from '../model/outcome.js';
 import { differences, namesIn, type Part, type Request, union } from '../model/part.js';
 import type { ConvergeState } from '../model/state.js';
 import type { Workers } from '../workers/workers.js';
+import { PartOrder } from './part-order.js';
 import { changesOf, effectOf, type PendingOffer, partsOf, replaces } from './pending-offer.js';
 import { RetrySchedule, type ScheduledRetry } from './retry-schedule.js';
 import type { ServiceUpdates } from './service-updates.js';
@@ -46,15 +47,15 @@ interface Lane {
 }
 
 /**
- * Applies the parts of the latest offer side by side, each as soon as no earlier attempt has its services. Jobs for the
- * whole node, such as cleanups, run while no part does. Everything else is for the workers.
+ * Applies the parts of the latest offer side by side, each as soon as no earlier attempt has its services, or others that
+ * they depend on. Jobs for the whole node, such as cleanups, run while no part does. Everything else is for the workers.
  */
 export class ConvergeLoop {
   readonly #options: LoopOptions;
   /** The attempts of an earlier agent. */
   #left: Journal[] = [];
   #lastOffer: PendingOffer | undefined;
-  /** Those of the last offer. */
+  /** Those of the last offer, in the order of `PartOrder`. */
   #parts: readonly Part[] = [];
   #pending = new Set<Part>();
   readonly #lanes = new Set<Lane>();
@@ -102,11 +103,9 @@ export class ConvergeLoop {
   offer(offer: PendingOffer): void {
     const { host, listener } = this.#options;
     this.#lastOffer = offer;
-    this.#parts = partsOf(
-      offer,
-      host.state.current,
-      [...this.#lanes].flatMap(({ changes }) => changes),
-    );
+    const state = host.state.current;
+    const busy = [...this.#lanes].flatMap(({ changes }) => changes);
+    this.#parts = new PartOrder(offer, state).sort(partsOf(offer, state, busy));
     this.#pending = new Set(this.#parts);
     this.#supersede();
     this.tidy();
@@ -226,11 +225,28 @@ export class ConvergeLoop {
       this.#runJob(() => this.#note(part));
       return;
     }
+    if (effect === 'apply' && this.#isHeldBack(part, changes)) return;
     this.#pending.delete(part);
     if (effect === 'ignore') return;
     const { services: _, ...request } = part;
     const lane = this.#addLane(request, changes);
     this.#runLane(lane, () => this.#attempt(lane));
+  }
+
+  /** A part only waits for lanes and for earlier parts, so two never wait for each other. */
+  #isHeldBack(part: Part, changes: readonly string[]): boolean {
+    if (this.#lastOffer === undefined) return false;
+    const state = this.#options.host.state.current;
+    const order = new PartOrder(this.#lastOffer, state);
+    const follows = (others: readonly string[], isPostponed = false): boolean =>
+      others.some((other) => changes.some((name) => order.follows(name, other, isPostponed)));
+    const due = this.#parts
+      .slice(0, this.#parts.indexOf(part))
+      .filter((one) => this.#pending.has(one) && effectOf(one, state) === 'apply');
+    return (
+      [...this.#lanes].some((lane) => follows(lane.changes, !lane.isRunning)) ||
+      due.some((one) => follows(changesOf(one, state)))
+    );
   }
 
   /** Records a part that already runs. */
