@@ -178,6 +178,7 @@ for (const [command, down] of [
     await answer(a, 2, 'prepare');
     t.same(tasksOf(b), []);
     a.sendReport({ services: [serving] });
+    await until('its turn is awaited', () => all.rollouts.find(revision)?.waits.startsWith('Queued until'));
     await answer(a, 2, 'work check');
     await ended(controller, revision);
     for (const agent of [a, b]) await pass(agent, 1);

@@ -29,6 +29,7 @@ import { noRollout } from './rollouts.js';
 import {
   type Advance,
   isAwaitingTurn,
+  isInProgress,
   type Observation,
   type RolloutState,
   type Verdicts,
@@ -268,7 +269,11 @@ export class RolloutDriver {
       const present = rollouts.find(revision);
       if (present === undefined) return;
       const { state, observation } = await this.#observe(present);
-      const next = this.#looking(() => advance(state, observation));
+      // A command may have passed it while it waited. The instance that it starts counts as available before its check.
+      const isStalled = state.status === 'running' && state.waits !== '' && !state.nodes.some(isInProgress);
+      const due =
+        isStalled && !isAwaitingTurn(state) ? rollouts.afterMaintenance(state, observation.at) : state;
+      const next = this.#looking(() => advance(due, observation));
       if (next.state === present && next.targets.length === 0) {
         for (const listener of this.#waitingListeners) listener(present, observation);
         return;

@@ -233,7 +233,7 @@ export class Rollouts {
     const placed = placeRollout({ ...begun, ...own, from, needs }, versions, this.#deps.limit ?? 1);
     return placed.state.queued
       ? placed
-      : { ...placed, state: this.#afterMaintenance(placed.state, begun.startedAt) };
+      : { ...placed, state: this.afterMaintenance(placed.state, begun.startedAt) };
   }
 
   /** Whether a queued rollout can start now. It can if `waits` is empty. */
@@ -244,11 +244,11 @@ export class Rollouts {
   /** Makes a started rollout wait for its turn, or ends that wait. Returns the same state if nothing changes. */
   inTurn(state: RolloutState, at: number): RolloutState {
     const waits = waitsToContinue(state, this.current, this.#deps.limit ?? 1);
-    return waits === '' ? this.#afterMaintenance(state, at) : withTurn(state, waits, at);
+    return waits === '' ? this.afterMaintenance(state, at) : withTurn(state, waits, at);
   }
 
   /** A rollout that waits for maintenance has started, and owns its services, so that the run begins no further node. */
-  #afterMaintenance(state: RolloutState, at: number): RolloutState {
+  afterMaintenance(state: RolloutState, at: number): RolloutState {
     return withTurn(state, this.#deps.waitsForMaintenance?.(state) ?? '', at);
   }
 
@@ -264,7 +264,7 @@ export class Rollouts {
       startedAt,
       editOf,
     };
-    const placed = { state: this.#afterMaintenance(state, at), replaces };
+    const placed = { state: this.afterMaintenance(state, at), replaces };
     await this.#mustStore(withRollout(this.#head, this.current, placed, at), revision);
   }
 
