@@ -159,9 +159,12 @@ t.test('uploaded copies are checked and planned like their originals', async (t)
   const { planner, library } = cluster.controller.parts;
   for (const name of new Set(builtIn.list().map((one) => one.name))) {
     const texts = Object.fromEntries((await readBlueprintFolder(`${builtinBlueprintsDir()}/${name}`)).texts);
+    if (name === 'app') {
+      // This cluster has an `app` 9.0.0 of its own, which hides the built-in one.
+      texts['blueprint.yaml'] = texts['blueprint.yaml']?.replace(/^version: .*/m, 'version: 9.1.0') ?? '';
+      await library.add(blueprintFilesOf(texts, 'upload'), admin);
+    }
     const definition = texts['blueprint.yaml']?.replace(/^name: /m, '$&copy-of-') ?? '';
-    // This cluster has an `app` of its own, which hides the built-in one.
-    if (name === 'app') await library.add(blueprintFilesOf(texts, 'upload'), admin);
     await library.add(blueprintFilesOf({ ...texts, 'blueprint.yaml': definition }, 'upload'), admin);
   }
   const plan = (spec: string) => planner.plan({ spec, file: 'cluster.yaml', onNodes: false }, admin);
