@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { type BackupContentView, compareVersions, ShoalError, version } from '@shoal/common';
 import { getJson } from '../../base/store/json.js';
 import { keys } from '../../base/store/keys.js';
-import { crashesReader } from '../../base/store/lmdb-damage.js';
+import { isDamaged } from '../../base/store/lmdb-damage.js';
 import { credentialsFile, readCredentials } from '../../records/cluster/credentials-file.js';
 import { storeFileIn, withStore } from './store-copies.js';
 
@@ -23,7 +23,7 @@ export async function presentCluster(
   const id = (await readCredentials(join(dataDir, credentialsFile)))?.clusterId;
   const named = id === undefined ? undefined : { id, isEmpty: false };
   if ((force && id !== undefined) || id === restoredId || !existsSync(storeFileIn(dataDir))) return named;
-  if (await crashesReader(join(dataDir, 'store'))) return named;
+  if (await isDamaged(join(dataDir, 'store'))) return named;
   return withStore(dataDir, async (store) => {
     const identity = await getJson<{ id: string }>(store, keys.cluster);
     const used = await Promise.all(

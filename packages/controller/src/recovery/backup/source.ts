@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 import { type FileHandle, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { ShoalError } from '@shoal/common';
-import { crashesReader } from '../../base/store/lmdb-damage.js';
+import { isDamaged } from '../../base/store/lmdb-damage.js';
 import { LmdbStore } from '../../base/store/lmdb-store.js';
 import { type Bytes, damaged, notABackup, readArchive } from './archive.js';
 import { type BackupKey, backupKeyFile, keyHint, readBackupKey } from './backup-key.js';
@@ -43,7 +43,7 @@ async function keyFor({ backup, keyFile }: BackupChoice, config: ConfigReader): 
 
 async function* directoryRecords(directory: string): AsyncGenerator<BackupRecord> {
   const { mtimeMs } = await stat(storeFileIn(directory));
-  if (await crashesReader(join(directory, 'store'))) throw damaged(directory);
+  if (await isDamaged(join(directory, 'store'))) throw damaged(directory);
   const store = await LmdbStore.open(join(directory, 'store'));
   try {
     yield* recordsOf(store, directory, Math.floor(mtimeMs));
