@@ -123,7 +123,8 @@ t.test('a change of another service repairs nothing, and an unchanged spec repai
     (await node.exec('systemctl is-active nginx; grep -c "by hand" /etc/nginx/nginx.conf', { check: false }))
       .stdout;
   await node.exec('echo "# by hand" >> /etc/nginx/nginx.conf && systemctl stop nginx');
-  await cluster.lab.waitFor(async () => (await drifts(node)).length === 2, {
+  const isShown = (all: readonly DriftView[]): boolean => all.some(({ step }) => step === 'config');
+  await cluster.lab.waitFor(async () => isShown(await drifts(node)), {
     what: 'the drift',
     timeoutMs: 60_000,
     intervalMs,

@@ -4,6 +4,7 @@ import { giveAuditResults } from './audit-results.js';
 import { nameFailedNodes } from './failed-nodes.js';
 import { giveFailuresCodes, rewordGitAdvice } from './failure-codes.js';
 import { keepPublicAddresses } from './private-addresses.js';
+import { completeReports } from './reports.js';
 import { completeRevisions } from './revisions.js';
 import { completeRollouts } from './rollouts.js';
 import { targetServices } from './targets.js';
@@ -27,6 +28,7 @@ export const chain: readonly Step[] = [
   [6, keepPublicAddresses],
   [6, giveAuditResults],
   [6, giveAccountIds],
+  [6, completeReports],
   [6, completeRevisions],
   [6, completeRollouts],
   [6, targetServices],
