@@ -521,7 +521,7 @@ metrics:
       {%- else %}no-maint{% endif %}
   - type: haproxy
     url: "http://{{ host }}:{{ params.adminPort }}/servers;csv;no-maint"
-    when: members.size <= 32 and pools.size < 12000
+    when: members.size <= 32 and pools.size < 20000
 
 logs:
   - source: access
