@@ -94,7 +94,8 @@ t.test('members that the running process was told of are untold with what is und
     steps: [{ type: 'exec', id: 'fail', command: ['false'] }],
   });
   const change = manifest('haproxy', 2, base);
-  const failed = await host.converge({ ...change, services: [...change.services, toy] });
+  const touched = change.services.map((service) => ({ ...service, drift: 'repair' as const }));
+  const failed = await host.converge({ ...change, services: [...touched, toy] });
   t.match(failed.failure, { service: 'toy', undone: true });
   await until('one to have left', () =>
     host.output.some((line) => /gateway_18400\/s2 is going DOWN/.test(line)),
