@@ -118,7 +118,7 @@ t.test('manual changes on a host', { jobs: 2 }, async (t) => {
 t.test('a change of another service repairs nothing, and an unchanged spec repairs everything', async (t) => {
   const [node] = cluster.nodes as [Host, Host];
   const withNotes = (text: string): string =>
-    `${spec}  notes:\n    blueprint: app\n    nodes: [node1]\n    params: { command: [sleep, ${text}] }\n`;
+    `${spec}  notes:\n    blueprint: app\n    nodes: [node1]\n    params: { package: coreutils, command: [sleep, ${text}] }\n`;
   const byHand = async (): Promise<string> =>
     (await node.exec('systemctl is-active nginx; grep -c "by hand" /etc/nginx/nginx.conf', { check: false }))
       .stdout;
