@@ -188,7 +188,7 @@ parameters:
   healthCommand:
     type: array
     items: { type: string, expected: "a text; put numbers in quotes" }
-    expected: a list of the program and its arguments, such as [./check]
+    expected: a list of the program and its arguments, such as [node, check.js]
     default: []
     examples: [[./check]]
     description: Health check that runs every 5 seconds, with the program's user, variables and directories, and must exit with 0. `port` is still checked too
