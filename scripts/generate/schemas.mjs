@@ -250,7 +250,8 @@ async function clusterSchema(converter) {
     const: true,
     description: 'For PostgreSQL and Redis: the proxy encrypts and verifies.',
   };
-  Object.assign(defs.address.properties, options, { tls: { anyOf: [options.tls, primaryTls] } });
+  const tls = { description: 'Let the proxy connect with TLS.', anyOf: [options.tls, primaryTls] };
+  Object.assign(defs.address.properties, options, { tls });
   Object.assign(defs.address, {
     maxProperties: undefined,
     dependentRequired: Object.fromEntries(Object.keys(options).map((key) => [key, ['via']])),
