@@ -20,7 +20,7 @@ export interface BareHost {
   destroy(): Promise<void>;
 }
 
-/** Starts the host. Its Node and npm are this machine's, so they must not depend on a distribution's libraries. */
+/** Starts the host. Its Node and npm are this machine's, so they may need no library but those of Node's own builds. */
 export async function createBareHost(): Promise<BareHost> {
   const clone = mkdtempSync(join(cacheDirectory(), 'clone-'));
   const removeClone = onExit(() => rmSync(clone, { recursive: true, force: true }));
@@ -34,6 +34,7 @@ export async function createBareHost(): Promise<BareHost> {
     binds: { ...binds, '/usr/local/bin/node': process.execPath },
   });
   const host = lab.host('bare');
+  await host.install('libatomic1');
   await host.exec(['apt-get', '-q', '-y', 'purge', '--autoremove', ...extras], { timeoutMs: 120_000 });
   await host.exec('ln -s /opt/npm/bin/npm-cli.js /usr/local/bin/npm && useradd --create-home dev');
   const environment = ['HOME=/home/dev', 'USER=dev', 'PATH=/usr/local/bin:/usr/bin:/bin'];
