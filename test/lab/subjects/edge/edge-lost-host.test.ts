@@ -21,6 +21,7 @@ require('http').createServer(async (request, response) => {
   request.resume().on('end', () => response.end(require('os').hostname()));
 }).listen(8080);`;
 for (const host of [one, two]) {
+  await host.install('libatomic1');
   await host.copyIn(process.execPath, '/opt/node');
   await host.write('/opt/server.cjs', server);
   await host.exec('chmod +x /opt/node && systemd-run /opt/node /opt/server.cjs');
