@@ -134,8 +134,11 @@ t.test('a change of another service repairs nothing, and an unchanged spec repai
     t.same(await byHand(), 'inactive\n1\n');
   }
   const { stdout, stderr } = await cluster.shoal(['apply', '-'], { input: withNotes('2d') });
-  t.match(stdout + stderr, /Repairing the drift of web on node1\n.*No changes/s);
+  t.match(stderr, 'Repairing the drift of web on node1');
+  t.match(stdout, 'No changes');
   t.ok(await isWhole(node, 'web'));
+  // The next test measures the checks of nginx alone.
+  await cluster.apply(spec, 'only the web servers');
 });
 
 const observedMs = 15_000;
