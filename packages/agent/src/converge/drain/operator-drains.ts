@@ -8,17 +8,16 @@ const forgetMs = 15_000;
 export class OperatorDrains {
   readonly #deps: OpenRequestsDeps;
   readonly #waits = new Map<string, { readonly askedAt: number; look(): Promise<OpenState> }>();
-  #silent: SilentBalancers | undefined;
+  readonly #silent: SilentBalancers;
 
   constructor(deps: OpenRequestsDeps) {
     this.#deps = deps;
+    this.#silent = new SilentBalancers({ clock: deps.host.clock, facts: deps.facts });
   }
 
   /** Describes the load balancers that may still use the service. Without the controller, none is known. */
   async awaitedBalancers(service: string): Promise<string[]> {
-    const { host, facts } = this.#deps;
     const { pending = [], silent = [] } = (await new OpenRequests({ service }, this.#deps).ask()) ?? {};
-    this.#silent ??= new SilentBalancers({ clock: host.clock, facts });
     return [...pending, ...this.#silent.awaited(silent)];
   }
 
@@ -34,7 +33,6 @@ export class OperatorDrains {
   /** Call it when the drained services change. */
   reset(): void {
     this.#waits.clear();
-    this.#silent = undefined;
   }
 
   async #watch(service: string): Promise<ReturnType<OpenRequests['watch']>> {

@@ -33,6 +33,20 @@ t.test(
   },
 );
 
+t.test('a host that was down at an earlier drain is checked again', async (t) => {
+  let [now, port]: [number, AgentPort] = [0, 'unreachable'];
+  const silent = new SilentBalancers({
+    clock: { elapsed: () => now },
+    facts: () => ({ members: [] }),
+    check: async () => port,
+  });
+  silent.awaited([edge]);
+  await Promise.resolve();
+  t.same(silent.awaited([edge]), []);
+  [now, port] = [3_600_000, 'closed'];
+  t.equal(silent.awaited([edge]).length, 1);
+});
+
 t.test(
   'a release leaves an instance running that a load balancer may use',
   { skip: needs('iproute2') },

@@ -10,6 +10,8 @@ const connectMs = 3000;
 const checkEveryMs = 5000;
 /** By then the gossip has given up a frozen agent, and one that has just started has updated its pools. */
 const trustAfterMs = 15_000;
+/** A drain asks all the time. So an older result is from an earlier one, and the host may have come back since. */
+const forgetAfterMs = 30_000;
 
 /** An agent's gossip port. `closed`: its host runs, but the agent doesn't. */
 export type AgentPort = 'open' | 'closed' | 'unreachable';
@@ -41,7 +43,7 @@ interface Watched {
 }
 
 /**
- * Finds out, for one drain, which of the load balancers that can't be asked may still send requests. One whose host is
+ * Finds out which of the load balancers that can't be asked may still send requests. One whose host is
  * unreachable from here can't. One whose agent is alive in the gossip follows the drain without the controller.
  */
 export class SilentBalancers {
@@ -67,7 +69,9 @@ export class SilentBalancers {
 
   #watch(address: string, now: number): Watched {
     const { check = checkAgentPort } = this.#deps;
-    const watched = this.#watched.get(address) ?? { checkedAt: Number.NEGATIVE_INFINITY };
+    const known = this.#watched.get(address);
+    const watched: Watched =
+      known && now - known.checkedAt < forgetAfterMs ? known : { checkedAt: Number.NEGATIVE_INFINITY };
     this.#watched.set(address, watched);
     if (now - watched.checkedAt < checkEveryMs) return watched;
     watched.checkedAt = now;
