@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { type ContainerSettings, parseDuration } from '@shoal/common';
 import { type CommandResult, failureOf } from '../../host/command.js';
-import { commandResult, commandTimes } from '../context/command-health.js';
+import { commandIntervalMs, commandResult, leastCommandMs } from '../context/command-health.js';
 import type { HealthResult } from '../context/health.js';
 import type { PodmanActivity } from '../images/podman-activity.js';
 import type { RenderedHealth } from '../model/rendered.js';
@@ -25,7 +25,8 @@ export function containerHealth(
 ): RenderedHealth | null {
   // The agent's own mount namespace doesn't show the files of containers.
   const command = ['nsenter', '--target=1', '--mount', ...podman, 'exec', container, ...healthCommand];
-  const times = { ...commandTimes(timeout), healthyForMs: 2000, deadlineMs: 30_000 };
+  const timeoutMs = Math.max(leastCommandMs, parseDuration(timeout));
+  const times = { intervalMs: commandIntervalMs, timeoutMs, healthyForMs: 2000, deadlineMs: 30_000 };
   const own = healthCommand.length === 0 ? health : { url: '', command, ...times };
   return own === null || startTimeout === undefined
     ? own

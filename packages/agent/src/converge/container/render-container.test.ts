@@ -247,3 +247,11 @@ t.test(
     t.not(digestOf(named), released);
   },
 );
+
+t.test('a health command gets more time than healthTimeout, and the check of a port does not', async (t) => {
+  const check = { healthCommand: ['true'], healthTimeout: '3s' };
+  t.match((await render(check)).health, { intervalMs: 5000, timeoutMs: 10_000 });
+  const params = { ...check, package: 'dash', command: ['dash'], port: 8080 };
+  const [service = {}] = oneService('web', 'app', 1, params).services;
+  t.match((await render({}, { service })).health, { url: /^tcp:/, intervalMs: 5000, timeoutMs: 3000 });
+});

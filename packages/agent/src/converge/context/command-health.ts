@@ -1,13 +1,11 @@
-import { parseDuration } from '@shoal/common';
 import type { RenderedHealth } from '../model/rendered.js';
 import type { HealthResult } from './health.js';
 
 const longestOutput = 300;
 
-/** A command needs far more time and processor than a request. `timeout` only applies if it is longer than usual. */
-export function commandTimes(timeout: string = '0s'): Pick<RenderedHealth, 'intervalMs' | 'timeoutMs'> {
-  return { intervalMs: 5000, timeoutMs: Math.max(10_000, parseDuration(timeout)) };
-}
+/** A command needs far more time and processor than a request. So it runs less often, and gets at least this long. */
+export const commandIntervalMs = 5000;
+export const leastCommandMs = 10_000;
 
 /** Whether the check runs a command, in a container or in a unit. */
 export function runsCommand(health: RenderedHealth | null): boolean {

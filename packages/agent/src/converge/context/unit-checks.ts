@@ -1,7 +1,7 @@
 import { getOrAdd } from '@shoal/common';
 import { failureOf, type RunCommand } from '../../host/command.js';
 import { lastJournalLines } from '../../supervise/systemctl.js';
-import { commandResult } from './command-health.js';
+import { commandResult, leastCommandMs } from './command-health.js';
 import type { HealthResult } from './health.js';
 
 const name = 'the health command';
@@ -20,7 +20,7 @@ export class UnitChecks {
   /** Healthy if the unit succeeds. One that takes too long is stopped, with all its processes. */
   probe(unit: string, timeoutMs: number): Promise<HealthResult> {
     return getOrAdd(this.#running, unit, () =>
-      this.#probe(unit, timeoutMs).finally(() => this.#running.delete(unit)),
+      this.#probe(unit, Math.max(leastCommandMs, timeoutMs)).finally(() => this.#running.delete(unit)),
     );
   }
 

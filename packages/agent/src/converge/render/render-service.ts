@@ -27,7 +27,7 @@ import { containerHealth } from '../container/container-health.js';
 import { renderSettings } from '../container/container-settings.js';
 import { renderContainer } from '../container/render-container.js';
 import { withoutSecrets } from '../container/without-secrets.js';
-import { commandTimes } from '../context/command-health.js';
+import { commandIntervalMs } from '../context/command-health.js';
 import { isConfidential } from '../model/encryption.js';
 import type {
   Follows,
@@ -274,7 +274,7 @@ async function renderHealth(health: HealthCheck | null, renderer: Renderer): Pro
     timeoutMs: parseDuration(health.timeout ?? '2s'),
     healthyForMs: parseDuration(health.healthyFor ?? '2s'),
     deadlineMs: parseDuration(health.deadline ?? '30s'),
-    ...(unit && { unit, ...commandTimes(health.timeout) }),
+    ...(unit && { unit, intervalMs: commandIntervalMs }),
     ...(health.provedByTraffic === true ? { provedByTraffic: true } : {}),
   };
 }
