@@ -6,6 +6,7 @@ import type {
   RolloutNodeView,
   RolloutView,
 } from '../api/views.js';
+import { groupBy } from '../base/maps.js';
 import { listed } from '../base/text/listed.js';
 import type { RolloutStrategy } from '../model/spec/spec.js';
 import { intendedWords } from './intended-words.js';
@@ -75,29 +76,30 @@ export function rolloutName({ revision, services = [] }: Pick<RolloutView, 'revi
   return `revision ${revision}${services.length === 0 ? '' : ` (${listed(services, 3)})`}`;
 }
 
-/**
- * The services of a rollout that has ended without starting anything, because they are stopped on all nodes that it
- * changed. With `service`, only that one counts.
- */
-export function unstartedServices(
-  { status, nodes }: Pick<RolloutView, 'status' | 'nodes'>,
-  service?: string,
-): string[] {
-  if (status !== 'succeeded') return [];
+type Outcome = Pick<RolloutView, 'status' | 'nodes'>;
+
+/** The services that a successful rollout has never started, because they are stopped on all nodes on which it changed them. */
+export function unstartedServices({ status, nodes }: Outcome): string[] {
+  const all = status === 'succeeded' ? nodes.flatMap(({ evidence = [] }) => evidence) : [];
+  const byService = groupBy(all, ({ service }) => service);
+  return [...byService].flatMap(([name, own]) => (own.every(({ stopped }) => stopped) ? name : []));
+}
+
+/** Whether that holds for all its services. */
+export function startedNothing({ status, nodes }: Outcome): boolean {
   const all = nodes.flatMap(({ evidence = [] }) => evidence);
-  const own = all.filter((one) => service === undefined || one.service === service);
-  return own.every(({ stopped }) => stopped) ? [...new Set(own.map((one) => one.service))] : [];
+  return status === 'succeeded' && all.length > 0 && all.every(({ stopped }) => stopped);
 }
 
 /** Whether all that a rollout has changed on a node is stopped. */
 export function isUnstarted(node: RolloutNodeView): boolean {
-  return node.status === 'succeeded' && unstartedServices({ status: 'succeeded', nodes: [node] }).length > 0;
+  return node.status === 'succeeded' && startedNothing({ status: 'succeeded', nodes: [node] });
 }
 
 /** The status of a rollout, `queued` while it waits for its turn, or `not started` if it only changed stopped services. */
 export function rolloutState(rollout: Pick<RolloutView, 'status' | 'queued' | 'nodes'>): string {
   const { status, queued } = rollout;
-  if (unstartedServices(rollout).length > 0) return 'not started';
+  if (startedNothing(rollout)) return 'not started';
   return queued !== undefined && status === 'running' ? 'queued' : status;
 }
 

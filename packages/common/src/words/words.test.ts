@@ -1,9 +1,10 @@
 import { test } from 'tap';
-import type { PlanNode } from '../api/views.js';
+import type { PlanNode, RolloutNodeView } from '../api/views.js';
 import { listed } from '../base/text/listed.js';
 import { groupAlike } from './alike-nodes.js';
 import { drainedWords } from './drained-words.js';
 import { latencyText } from './latency-text.js';
+import { rolloutState, unstartedServices } from './rollout-words.js';
 
 test('of many texts the first are named, and the others counted', async (t) => {
   t.equal(listed([], 2), '');
@@ -65,4 +66,17 @@ test('nodes with the same changes are grouped, whatever their names, addresses a
   );
   t.match(groups[0]?.plan.differences, [{ difference: /listen 10\.0\.0\.1;/ }], 'the first one is shown');
   t.match(groups[1]?.plan.differences, [{ difference: /\+listen \{address\}; # \{node\} \{digest\}\n/ }]);
+});
+
+test('a service that was stopped wherever a rollout changed it has not started, whatever else has', async (t) => {
+  const node = (stopped: Record<string, boolean>) =>
+    ({
+      evidence: Object.entries(stopped).map(([service, stopped]) => ({ service, stopped })),
+    }) as unknown as RolloutNodeView;
+  const rollout = (...nodes: RolloutNodeView[]) => ({ status: 'succeeded' as const, nodes });
+  const mixed = rollout(node({ a: true, b: true }), node({ a: true, b: false }));
+  t.same(unstartedServices(mixed), ['a']);
+  t.equal(rolloutState(mixed), 'succeeded');
+  t.equal(rolloutState(rollout(node({ a: true }))), 'not started');
+  t.equal(rolloutState(rollout()), 'succeeded');
 });

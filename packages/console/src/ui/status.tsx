@@ -6,7 +6,7 @@ import type {
   RolloutStatus,
   RolloutView,
 } from '@shoal/common';
-import { hasUndone, isUnstarted, notWorking, partly, unstartedServices } from '@shoal/common/words';
+import { hasUndone, isUnstarted, notWorking, partly, startedNothing } from '@shoal/common/words';
 import type { JSX } from 'preact';
 import { drainingUnlessStopped } from '../data/lib/draining.js';
 import { Icon, type IconName } from './icon.js';
@@ -162,7 +162,7 @@ export function RolloutBadge({
 }): JSX.Element {
   if (rollout?.queued && status === 'running')
     return <Badge shown={look('quiet', 'behind', 'queued', 'Waiting for its turn')} />;
-  if (rollout && unstartedServices(rollout).length > 0) return <Badge shown={unstartedLook} />;
+  if (rollout && startedNothing(rollout)) return <Badge shown={unstartedLook} />;
   const shown = rolloutLooks[status] ?? unknown(status);
   if (rollout === undefined || !hasUndone(rollout)) return <Badge shown={shown} />;
   const meaning = `${shown.meaning}; all reachable nodes run their previous revision again`;

@@ -8,6 +8,7 @@ import {
   type RolloutView,
   type ServiceView,
   ShoalError,
+  startedNothing,
   unstartedServices,
   watchWords,
 } from '@shoal/common';
@@ -197,13 +198,17 @@ function failure(
 
 /** Nothing shows that a release to a stopped service works. It stays installed, because it may be what the service needs. */
 function notStarted(rollout: RolloutView, deploy: Deploy | undefined): ShoalError | undefined {
-  const names = unstartedServices(rollout, deploy?.service);
+  // A stopped worker that extends the deployed service has the same release, and that has started.
+  const names = unstartedServices(rollout).filter(
+    (name) => deploy?.withSpec !== false || name === deploy.service,
+  );
   const [first] = names;
   if (first === undefined) return undefined;
   const subject = `${listed(names, 5)} ${names.length === 1 ? 'is' : 'are'}`;
+  const part = startedNothing(rollout) ? '' : 'a part of it ';
   return new ShoalError(
     'release-not-started',
-    `Revision ${rollout.revision} is installed, but has never started, because ${subject} stopped`,
+    `Revision ${rollout.revision} is installed, but ${part}has never started, because ${subject} stopped`,
     { hint: `To start and check it: shoal service start ${first}. To undo it: shoal undo ${first}` },
   );
 }
