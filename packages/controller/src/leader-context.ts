@@ -83,9 +83,8 @@ export async function openLeaderContext(
     revisionsInUse: (service) => revisionsInUse(rollouts, manifests, service),
     places: () => nodes.places(),
     async balancing(traffic) {
-      if (rollouts.versions.latest === 0) return undefined;
-      const content = await manifests.content(rollouts.versions.latest);
-      return balancingOf({ ...content, nodes: nodes.views(), traffic, metrics: [] });
+      const content = await rollouts.versions.presentContent();
+      return content && balancingOf({ ...content, nodes: nodes.views(), traffic, metrics: [] });
     },
   };
 }

@@ -375,6 +375,23 @@ t.test('a purge waits for the rollouts that could bring its service back', async
   await t.resolves(servicePurge.list({ name: 'old', nodes: [] }));
 });
 
+t.test('a service whose removal was rolled back can be restarted, and not purged', async (t) => {
+  const { controller, driver, rollouts, servicePurge, a, control } = await cluster(t);
+  a.behavior = 'hold';
+  const services = { web: { blueprint: 'web', nodes: ['a', 'b'], params: { body: 'one' } } };
+  const spec = JSON.stringify({ cluster: 'shoal', services });
+  const { revision } = await controller.parts.specChanges.apply(
+    { spec, file: 'cluster.yaml', reason: '', confirmed: true },
+    admin,
+  );
+  await until('the offer', () => a.report.convergingHash);
+  a.behavior = 'converge';
+  await driver.request({ what: 'abort' }, admin);
+  await until('the rollback', () => rollouts.find(revision)?.undone);
+  t.match(await control('api'), { nodes: { length: 2 } });
+  await t.rejects(servicePurge.list({ name: 'api', nodes: ['a'] }), /The spec still has api on a/);
+});
+
 t.test('a secret stays while a failed release uses it, although the newest spec does not', async (t) => {
   const { controller, library, secrets, driver, rollouts } = await scene(t);
   const text = blueprint.replace('name: web', 'name: shop').replace('default: hello', 'secret: true');

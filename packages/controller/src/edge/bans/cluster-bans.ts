@@ -1,12 +1,11 @@
 import { type BanContext, BanKeeper, type BanStore, kindOf } from '@shoal/common';
 import type { Rollouts } from '../../fleet/rollout/rollouts.js';
 import type { Membership } from '../../records/cluster/membership.js';
-import type { Manifests, RevisionContent } from '../../records/manifests/manifests.js';
+import type { RevisionContent } from '../../records/manifests/manifests.js';
 
 export interface ClusterBansDeps {
   readonly bans: BanStore;
   readonly membership: Pick<Membership, 'members'>;
-  readonly manifests: Pick<Manifests, 'content'>;
   readonly rollouts: Pick<Rollouts, 'versions'>;
 }
 
@@ -21,11 +20,10 @@ function servicesOf({ spec: { services }, blueprints }: RevisionContent): BanCon
   );
 }
 
-/** The bans, checked against all members and the newest revision. */
-export function clusterBans({ bans, membership, manifests, rollouts }: ClusterBansDeps): BanKeeper {
+/** The bans, checked against all members and services. */
+export function clusterBans({ bans, membership, rollouts }: ClusterBansDeps): BanKeeper {
   return new BanKeeper(bans, async () => {
-    const { latest } = rollouts.versions;
-    const services = latest === 0 ? [] : servicesOf(await manifests.content(latest));
-    return { members: membership.members(), services };
+    const content = await rollouts.versions.presentContent();
+    return { members: membership.members(), services: content ? servicesOf(content) : [] };
   });
 }

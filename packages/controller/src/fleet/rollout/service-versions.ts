@@ -117,6 +117,22 @@ export class ServiceVersions {
     return content;
   }
 
+  /**
+   * The contents in which nodes have the service, or will have it: that of its rollout, the good one and the wanted one, in this
+   * order. So it is still found while its removal is queued, and after that was rolled back. Empty: there is no such service.
+   */
+  async contentsWith(service: string): Promise<RevisionContent[]> {
+    const rollout = this.rolloutOf(service);
+    const revisions = new Set([
+      rollout && !rollout.undone ? rollout.revision : 0,
+      this.goodOf(service),
+      this.spec,
+    ]);
+    revisions.delete(0);
+    const contents = await Promise.all([...revisions].map((one) => this.#deps.manifests.content(one)));
+    return contents.filter(({ spec }) => entryOf(spec.services, service));
+  }
+
   /** The rollouts that haven't ended, also queued ones. */
   get running(): readonly RolloutState[] {
     return this.rollouts.filter(({ status }) => !isRolloutEnded(status));

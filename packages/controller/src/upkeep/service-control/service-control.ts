@@ -21,7 +21,6 @@ import type { Actor } from '../../base/callers/actor.js';
 import type { ResolvedScope } from '../../base/callers/resolved-scope.js';
 import type { Nodes } from '../../fleet/nodes/nodes.js';
 import type { Rollouts } from '../../fleet/rollout/rollouts.js';
-import type { Manifests } from '../../records/manifests/manifests.js';
 import { unhealthyService } from '../maintenance/conditions.js';
 import type { MaintenanceKind, MaintenanceRequest } from '../maintenance/kind.js';
 import type { Maintenance } from '../maintenance/maintenance.js';
@@ -60,7 +59,6 @@ export interface ServiceControlDeps {
   readonly maintenance: Pick<Maintenance, 'register' | 'start'>;
   readonly nodes: Nodes;
   readonly rollouts: Pick<Rollouts, 'versions'>;
-  readonly manifests: Pick<Manifests, 'content'>;
 }
 
 /** Restarts services, runs their actions, and shows their files. `reach`: the caller's scope. */
@@ -172,18 +170,15 @@ export class ServiceControl {
     readonly actions: readonly ActionDefinition[];
     readonly voters: readonly string[];
   }> {
-    const { manifests, rollouts } = this.#deps;
     scope?.check({ service: name });
     for (const node of named) scope?.checkChange(node, name);
-    const revision = rollouts.versions.rolloutOf(name)?.revision ?? rollouts.versions.latest;
-    const content = revision === 0 ? undefined : await manifests.content(revision);
-    const services = content?.spec.services ?? {};
-    const service = Object.hasOwn(services, name) ? services[name] : undefined;
+    const [content] = await this.#deps.rollouts.versions.contentsWith(name);
+    const service = content?.spec.services[name];
     if (service === undefined)
       throw new ShoalError('service-unknown', `There is no service "${name}"`, {
         hint: 'List them: shoal service ls',
       });
-    // After a rollback, it still runs where the newest revision doesn't have it.
+    // A node that a rollout takes it from runs it until its turn.
     const runs = (node: NodeView) =>
       runsOn(service, node) || (node.connected && node.services.some((one) => one.service === name));
     const stranger = named.find((node) => !runs(this.#deps.nodes.view(node)));

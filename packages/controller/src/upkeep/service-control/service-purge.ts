@@ -9,12 +9,10 @@ import {
 import type { Nodes } from '../../fleet/nodes/nodes.js';
 import { waitHint } from '../../fleet/rollout/requests.js';
 import type { Rollouts } from '../../fleet/rollout/rollouts.js';
-import type { Manifests } from '../../records/manifests/manifests.js';
 
 export interface ServicePurgeDeps {
   readonly nodes: Nodes;
   readonly rollouts: Pick<Rollouts, 'versions' | 'running'>;
-  readonly manifests: Pick<Manifests, 'content'>;
 }
 
 /** Asks nodes what a removed service left, and has them delete it. Both throw ShoalError `service-purge-blocked`. */
@@ -54,21 +52,21 @@ export class ServicePurge {
   }
 
   async #checkRemoved(name: string, chosen: readonly string[]): Promise<void> {
-    const { nodes, rollouts, manifests } = this.#deps;
+    const { nodes, rollouts } = this.#deps;
     const views = chosen.map((node) => nodes.view(node));
-    const { latest } = rollouts.versions;
-    const services = latest === 0 ? {} : ((await manifests.content(latest))?.spec.services ?? {});
-    const service = Object.hasOwn(services, name) ? services[name] : undefined;
-    const users = views.flatMap((node) => (service && runsOn(service, node) ? node.name : []));
-    if (users.length > 0)
-      throw new ShoalError('service-purge-blocked', `The spec still has ${name} on ${listed(users, 5)}`, {
-        hint: 'Remove it from the spec first, or name the nodes that no longer run it.',
-      });
     // A rollback would start the service again, without its data.
     const busy = rollouts.running.find((one) => one.services.includes(name));
     if (busy !== undefined)
       throw new ShoalError('service-purge-blocked', `Revision ${busy.revision} is being rolled out`, {
         hint: waitHint(busy),
+      });
+    const versions = (await rollouts.versions.contentsWith(name)).flatMap(
+      ({ spec }) => spec.services[name] ?? [],
+    );
+    const users = views.filter((node) => versions.some((one) => runsOn(one, node))).map((node) => node.name);
+    if (users.length > 0)
+      throw new ShoalError('service-purge-blocked', `The spec still has ${name} on ${listed(users, 5)}`, {
+        hint: 'Remove it from the spec first, or name the nodes that no longer run it.',
       });
   }
 }
