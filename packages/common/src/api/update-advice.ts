@@ -24,8 +24,10 @@ export function mentionsKey({ definition }: Pick<VersionedService, 'definition'>
 export function knownFaults(one: VersionedService): KnownFault[] {
   return (['data', 'security', 'other'] as const).flatMap((risk) =>
     releasedFaults[risk]
-      .filter(([of, , , , key]) => of === one.blueprint && (key === undefined || mentionsKey(one, key)))
-      .filter(([, since, fixedIn]) => !isBefore(one, since) && isBefore(one, fixedIn))
+      .filter(
+        ([of, since, fixedIn]) => of === one.blueprint && isBefore(one, fixedIn) && !isBefore(one, since),
+      )
+      .filter(([, , , , key]) => key === undefined || mentionsKey(one, key))
       .map(([, , , text]) => ({ risk, text })),
   );
 }

@@ -28,10 +28,9 @@ export interface SpecContent {
 export function createBlueprintSet(blueprints: readonly LoadedBlueprint[]): BlueprintSet {
   const byKey = new Map(blueprints.map((blueprint) => [`${blueprint.name}@${blueprint.version}`, blueprint]));
   const sorted = [...byKey.values()].sort(byNameAndVersion);
-  return {
-    get: (key) => (key.includes('@') ? byKey.get(key) : sorted.findLast(({ name }) => name === key)),
-    list: () => sorted,
-  };
+  // The highest version comes last, and so keeps the bare name.
+  for (const blueprint of sorted) byKey.set(blueprint.name, blueprint);
+  return { get: (key) => byKey.get(key), list: () => sorted };
 }
 
 function byNameAndVersion(a: Blueprint, b: Blueprint): number {

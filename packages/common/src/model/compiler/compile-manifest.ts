@@ -191,13 +191,16 @@ function compileLogPolicy(
   return { logPolicy: { ...logs, secrets: placeSecrets(logs, versions, `services.${name}.logs`, problems) } };
 }
 
+/** Resolved parameters have all defaults of their blueprint, and are the same object in each revision that leaves them alone. */
+const secretsIn = memoizeByIdentity((params: object) => [...secretReferences(params)]);
+
 function placeSecrets(
   params: object,
   versions: Readonly<Record<string, string>>,
   where: string,
   problems: Problem[],
 ): ManifestSecret[] {
-  return [...secretReferences(params)].flatMap(({ path, name }) => {
+  return secretsIn(params).flatMap(({ path, name }) => {
     const version = Object.hasOwn(versions, name) ? versions[name] : undefined;
     if (version !== undefined) return [{ path, name, version }];
     problems.push({ message: `${where}: unknown secret "${name}"` });

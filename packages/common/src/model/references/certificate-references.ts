@@ -5,6 +5,7 @@ import type { BlueprintSet } from '../blueprint/blueprint-set.js';
 import { referencePlaces, type SchemaPlace } from '../blueprint/schema-places.js';
 import { resolveEachLayer } from '../manifest/resolve-params.js';
 import type { PlacedReference } from '../secrets/references.js';
+import { memoizeByService } from '../spec/intern-services.js';
 import type { Params, Spec } from '../spec/spec.js';
 
 /** Whether a value has the form `{ certificate: NAME }`. Only its place makes it a reference. */
@@ -75,17 +76,19 @@ export function certificateUses(
 ): SpecCertificateUse[] {
   return Object.entries(spec.services).flatMap(([service, definition]) => {
     const blueprint = blueprints.get(definition.blueprint);
-    if (blueprint === undefined) return [];
-    const layers = resolveEachLayer(blueprint, definition);
-    const references = layers.flatMap(({ params }) => certificateReferences(blueprint, params));
-    const places = layers.flatMap(({ params }) => certificatePlaces(blueprint, params));
-    return [...new Set(references.map(({ name }) => name))].map((name) => ({
-      service,
-      name,
-      hosts: [...new Set(places.flatMap((place) => (place.name === name ? place.hosts : [])))],
-    }));
+    return blueprint ? usesOf(blueprint, definition).map((use) => ({ service, ...use })) : [];
   });
 }
+
+const usesOf = memoizeByService((blueprint: Blueprint, definition) => {
+  const layers = resolveEachLayer(blueprint, definition);
+  const references = layers.flatMap(({ params }) => certificateReferences(blueprint, params));
+  const places = layers.flatMap(({ params }) => certificatePlaces(blueprint, params));
+  return [...new Set(references.map(({ name }) => name))].map((name) => ({
+    name,
+    hosts: [...new Set(places.flatMap((place) => (place.name === name ? place.hosts : [])))],
+  }));
+});
 
 /** Returns a copy of the value in which each of these references is replaced by text. */
 export function replaceCertificates<T, Reference extends Pick<PlacedReference, 'path'>>(

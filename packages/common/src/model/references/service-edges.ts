@@ -61,8 +61,8 @@ function edgesByName(from: string, service: ServiceSpec, { spec, blueprints }: S
         const pool = Object.hasOwn(spec.services, to) ? poolAt(from, to, params, path) : undefined;
         return { kind: 'backend', from, to, path: sourceOf(path), port: pool?.port, pool };
       }
-      const isName = refersTo === undefined && (path.at(-1) === 'service' || path.join() === 'keycloak');
-      return isName ? { kind: 'named', from, to, path: sourceOf(path) } : [];
+      const isName = path.at(-1) === 'service' || (path.length === 1 && path[0] === 'keycloak');
+      return isName && refersTo === undefined ? { kind: 'named', from, to, path: sourceOf(path) } : [];
     }),
   );
   // Each override repeats the parameters that it doesn't replace.

@@ -1,7 +1,8 @@
 import { formatPath } from '../../base/config/describe-mistake.js';
 import { commentTraces } from '../../base/config/misread-json.js';
 import { checkJson, type YamlDocument } from '../../base/config/yaml-document.js';
-import type { Spec } from '../spec/spec.js';
+import { memoizeByIdentity } from '../../base/memoize.js';
+import type { ServiceSpec, Spec } from '../spec/spec.js';
 
 /**
  * Refuses misread JSON, unless the same service already runs with it: one team's mistake must not block the others.
@@ -19,12 +20,14 @@ export function checkNewJson(spec: Spec, running: readonly Spec[], document: Yam
   });
 }
 
+const tracesIn = memoizeByIdentity((service: ServiceSpec) => [...commentTraces(service)]);
+
 /** A warning for each service in which a comment of JSON has become part of a key or a value. */
 export function swallowedKeyWarnings({
   services,
 }: Pick<Spec, 'services'>): { service: string; text: string }[] {
   return Object.entries(services).flatMap(([service, definition]) => {
-    const places = [...commentTraces(definition)].map(({ path, key }) =>
+    const places = tracesIn(definition).map(({ path, key }) =>
       key === undefined ? formatPath(path) : `"${key}" in ${formatPath(path)}`,
     );
     if (places.length === 0) return [];

@@ -53,7 +53,8 @@ export class ServiceChanges {
       const edited = await this.#differing(wanted, next);
       return all.filter((name) => only.includes(name) || edited.has(name));
     }
-    // It asks for what the rollbacks lead to, so it ends when they have.
+    // An unchanged spec asks for what running rollbacks lead to. By owning their services, it is queued behind them, so its
+    // command ends when the nodes really run that spec.
     if (all.length === 0) return running.flatMap((one) => (one.status === 'undoing' ? one.services : []));
     // A version that was refused after its migration is only tried again by a spec that changes nothing else.
     const refused = await this.#refusedIn(next);
@@ -208,14 +209,16 @@ export class ServiceChanges {
       this.#deps.nodes.places().map((place) => [old.at(place), next.at(place)]),
       only,
     );
-    // Nodes that join later may get something else.
-    const definition = ({ spec }: Version, name: string) => ({
-      ...(name === settingsUnit ? settingsOf(spec) : entryOf(spec?.services, name)),
-      rollout: undefined,
-    });
+    // A definition can change without changing a manifest, and nodes that join later would get something else. How a service
+    // is rolled out is no part of its version.
+    const isEdited = (name: string): boolean => {
+      const [before, after] = [old, next].map(({ spec }) =>
+        name === settingsUnit ? settingsOf(spec) : entryOf(spec?.services, name),
+      );
+      return before !== after && !isDeepStrictEqual({ ...before, rollout: 0 }, { ...after, rollout: 0 });
+    };
     const names = only ?? [...Object.keys({ ...old.spec?.services, ...next.spec?.services }), settingsUnit];
-    const edited = names.filter((name) => !isDeepStrictEqual(definition(old, name), definition(next, name)));
-    return new Set([...touched, ...edited]);
+    return new Set([...touched, ...names.filter(isEdited)]);
   }
 
   async #version(revision: number): Promise<Version> {

@@ -21,6 +21,8 @@ export function diffSpecs(before: Spec | undefined, after: Spec): SpecChange[] {
 }
 
 function diffValues(before: unknown, after: unknown, path: DocumentPath): SpecChange[] {
+  // Revisions share the objects of their unchanged services.
+  if (before === after) return [];
   // Compare these mappings by key even if one side is missing, so that each service is a separate change.
   const walkAlways = path.length === 0 || (path.length === 1 && path[0] === 'services');
   const from = before === undefined && walkAlways ? {} : before;
@@ -31,9 +33,9 @@ function diffValues(before: unknown, after: unknown, path: DocumentPath): SpecCh
     return [...keys].flatMap((key) => diffValues(own(from, key), own(to, key), [...path, key]));
   }
   const where = formatPath(path);
-  if (before === undefined) return after === undefined ? [] : [{ kind: 'added', path: where, after }];
+  if (before === undefined) return [{ kind: 'added', path: where, after }];
   if (after === undefined) return [{ kind: 'removed', path: where, before }];
-  if (before === after || canonicalJson(before) === canonicalJson(after)) return [];
+  if (canonicalJson(before) === canonicalJson(after)) return [];
   const byEntry =
     isListOfMappings(before) && isListOfMappings(after) ? diffLists(before, after, path) : undefined;
   return byEntry ?? [{ kind: 'changed', path: where, before, after }];
