@@ -4,8 +4,8 @@ import type { ConvergeState } from '../model/state.js';
 import { changesOf, type PendingOffer } from './pending-offer.js';
 
 /**
- * The order of an offer's parts. The controller keeps related rollouts apart, so they need none. But a node that joins or
- * returns also has to catch up with the *rest*: the services that are in no rollout.
+ * The order of an offer's parts. Rollouts need none: the controller keeps related ones apart, unless one is urgent and must not
+ * wait. But a node that joins or returns also has to catch up with the *rest*: the services that are in no rollout.
  */
 export class PartOrder {
   readonly #offer: PendingOffer;

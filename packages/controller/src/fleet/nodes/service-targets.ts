@@ -32,8 +32,8 @@ export function targetRevision(target: Target | undefined, service: string, good
 
 /**
  * The revision that a service returns to on a node if the rollout of revision `rollout` fails. Usually that is its last
- * good version. But where an unsuccessful rollout has left its version running, the node returns to that, because it may have
- * migrated the data.
+ * good version. But where an earlier rollout has left its version running, as a canary that was replaced does, the node always
+ * returns to that. It is what served there, and an older version might not read the data that it has written.
  */
 export function rollbackRevision(
   target: Target | undefined,

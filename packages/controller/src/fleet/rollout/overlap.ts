@@ -26,7 +26,7 @@ export function sharedUnits(one: RolloutState, other: RolloutState): string[] {
   return sharedServices({ services: unitsOf(one) }, { services: unitsOf(other) });
 }
 
-/** Whether the newer rollout changes all services of the older one. */
+/** Whether the newer rollout changes all services of the older one. It inherits that one's settings: see `withRollout`. */
 export function covers(
   newer: Pick<RolloutState, 'services'>,
   older: Pick<RolloutState, 'services'>,

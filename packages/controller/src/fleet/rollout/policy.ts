@@ -34,7 +34,7 @@ export interface Policy {
   readonly only?: readonly string[];
   /** It waits neither for the limit of rollouts, nor for services that it needs or that need it. */
   readonly isUrgent?: true;
-  /** It only takes a failed change out of the spec's text, and owns no service. */
+  /** It only takes a failed change out of the spec's text, or puts a retried one back, and owns no service. */
   readonly isCorrection?: true;
 }
 

@@ -37,7 +37,7 @@ export interface RolloutsDeps extends ServiceChangesDeps {
   readonly targets: Targets;
   readonly revisions: Pick<Revisions, 'head' | 'record' | 'view' | 'removal'>;
   readonly nodes: Pick<Nodes, 'targetsChanged' | 'places' | 'place'>;
-  /** How many rollouts change nodes at once. Default: 1. */
+  /** How many rollouts change nodes at once: a controller passes `apply.parallelRollouts`. Without it, one. */
   readonly limit?: number;
   /** Default: there are none. */
   readonly holds?: Pick<PauseReasons, 'isHeld' | 'onHeld' | 'onReleased'>;

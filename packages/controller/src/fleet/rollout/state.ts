@@ -135,7 +135,7 @@ export interface Advance {
   readonly targets: readonly TargetChange[];
 }
 
-/** A new rollout. `placeRollout` assigns the services, and `advance` the nodes. */
+/** A new rollout. `Rollouts.commit` assigns the services, and `advance` the nodes. */
 export function beginRollout(options: {
   readonly revision: number;
   readonly from: number;

@@ -46,6 +46,7 @@ export class HostNamesSender {
     if (nodes.holds.isHeld || this.#upToDateWith === revisions.join()) return;
     const specs = await Promise.all(revisions.map(async (one) => (await manifests.content(one)).spec));
     this.#upToDateWith = revisions.join();
+    // A version that some node may still run, or return to, can rely on the names. So they stay until none has them.
     const isOn = specs.some(({ hostsFile }) => hostsFile === true);
     this.#list = new HostList(isOn ? this.#addresses(specs) : undefined, this.#list);
     for (const session of nodes.sessions()) {
