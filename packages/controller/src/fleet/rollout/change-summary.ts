@@ -60,13 +60,12 @@ export function summarizeChange(options: {
   readonly key: string;
   readonly revision: number;
   readonly from: number;
-  /** Default: all that differ. */
-  readonly services?: readonly string[] | undefined;
+  /** Those that the rollout owns. */
+  readonly services: readonly string[];
   readonly places: readonly NodePlace[];
   readonly manifests: Pick<Manifests, 'at' | 'spec' | 'prepared' | 'dormant'>;
 }): ChangeSummary {
   const { key, revision, from, places, manifests, services } = options;
-  const isOwn = (name: string): boolean => services?.includes(name) ?? true;
   let known: ReadonlySet<string> | undefined;
   const touched = (): ReadonlySet<string> => {
     known ??= touchedServices(
@@ -76,7 +75,7 @@ export function summarizeChange(options: {
     return known;
   };
   const servicesAt = (number: number): Spec['services'] => manifests.spec(number)?.services ?? {};
-  const own = Object.fromEntries(Object.entries(servicesAt(revision)).filter(([name]) => isOwn(name)));
+  const own = Object.fromEntries(Object.entries(servicesAt(revision)).filter(([name]) => services.includes(name)));
   const next = manifests.prepared(revision);
   const ordered = next ? withAdmissionOrder(manifests.prepared(from), next, places) : servicesAt(revision);
   const ranks = changeRanks(servicesAt(from), ordered, places, touched);

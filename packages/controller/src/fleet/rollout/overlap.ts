@@ -39,7 +39,7 @@ export type Claim = Pick<RolloutState, 'services' | 'needs'>;
 
 /** Whether one changes what the other needs. */
 export function isRelated(one: Claim, other: Claim): boolean {
-  const needs = (a: Claim, b: Claim) => (a.needs ?? []).some((name) => b.services?.includes(name));
+  const needs = (a: Claim, b: Claim) => (a.needs ?? []).some((name) => b.services.includes(name));
   return needs(one, other) || needs(other, one);
 }
 
@@ -49,7 +49,7 @@ function isWorking(state: RolloutState): boolean {
   if (
     queued ||
     isAwaitingTurn(state) ||
-    services?.length === 0 ||
+    services.length === 0 ||
     (status !== 'running' && status !== 'undoing')
   )
     return false;
@@ -110,7 +110,7 @@ export function turnOf(next: RolloutState, current: readonly RolloutState[], lim
       sharing,
       `of the same ${shared.size === 1 ? 'service' : 'services'} (${listed([...shared], 3)})`,
     );
-  if (!next.policy.isUrgent && next.services?.length !== 0) {
+  if (!next.policy.isUrgent && next.services.length !== 0) {
     // What waits for the replaced rollout must not hold up its replacement.
     const related = rest.filter((one) => isRelated(next, one) && !(one.queued && replaces.length > 0));
     if (related.length > 0) return waitFor(related, 'one changes a service that the other needs');
