@@ -75,7 +75,9 @@ export function summarizeChange(options: {
     return known;
   };
   const servicesAt = (number: number): Spec['services'] => manifests.spec(number)?.services ?? {};
-  const own = Object.fromEntries(Object.entries(servicesAt(revision)).filter(([name]) => services.includes(name)));
+  const own = Object.fromEntries(
+    Object.entries(servicesAt(revision)).filter(([name]) => services.includes(name)),
+  );
   const next = manifests.prepared(revision);
   const ordered = next ? withAdmissionOrder(manifests.prepared(from), next, places) : servicesAt(revision);
   const ranks = changeRanks(servicesAt(from), ordered, places, touched);
