@@ -162,7 +162,7 @@ const benchmarks: Readonly<Record<string, Benchmark>> = {
   },
   propagation: {
     summary:
-      'a commit until all of 1,000 agents have acknowledged it, beside watches of etcd; a change of one service beside 10 and 100 others (4 minutes; --links N,N,... or --nodes N, --trials N commits, --seconds N idle, --part all-nodes|one-service)',
+      'a commit until all of 1,000 agents have acknowledged it, beside watches of etcd; a change of one service beside 10 and 100 others; a full queue (6 minutes; --links N,N,... or --nodes N, --trials N commits, --seconds N idle, --part all-nodes|one-service|queue)',
     options: ['links', 'nodes', 'trials', 'seconds', 'part'],
     validate: (flags) => partsOf(flags, propagationParts),
     needs: (flags) => [program('etcd', 'etcd-server'), openFiles(Math.max(...sizesOf(flags)) + otherFiles)],

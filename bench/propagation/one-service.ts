@@ -7,6 +7,8 @@ import { ControllerProcess } from './shoal.js';
 import { Workers, workerCount } from './workers.js';
 
 const nodes = 20;
+/** The controller refuses further changes. */
+const longestQueue = 100;
 /** Changes that aren't counted, because they still compile the controller's code. */
 const warmUps = 5;
 /** How much a change beside many services may cost, compared with one beside few. */
@@ -45,8 +47,33 @@ export async function measureOneService(
   ]);
 }
 
+/** What the last ten changes of a full queue cost the controller, compared with the first ten. */
+export async function measureQueue(root: string, progress: (text: string) => void): Promise<Figure[]> {
+  progress(`a queue of ${longestQueue} changes ...`);
+  const directory = join(root, 'queue');
+  const costs = await withCluster(directory, progress, async (costOf) => {
+    const spec = join(directory, 'cluster.yaml');
+    const text = specOf(longestQueue, 0);
+    await writeFile(spec, text);
+    await costOf('deploy', 'shop', join(directory, 'release'), '--spec', spec);
+    // A canary of all other services holds up every change of one of them.
+    await writeFile(spec, text.replaceAll('package: dash', 'package: bash'));
+    await costOf('apply', spec, '--strategy', 'canary', '--no-wait');
+    const found: number[] = [];
+    for (let at = 0; at < longestQueue; at += 1)
+      found.push(await costOf('service', 'set', `app-${at}`, 'environment.X=z', '--no-wait'));
+    return found;
+  });
+  const [first, last] = [median(costs.slice(0, 10)), median(costs.slice(-10))];
+  return [
+    { name: 'queued changes 1 to 10: processor time', value: first, unit: 'ms' },
+    { name: 'queued changes 91 to 100: processor time', value: last, unit: 'ms' },
+    { name: 'queue: last ÷ first', value: last / first, unit: 'x', aim: 1 },
+  ];
+}
+
 /** Medians, in ms. */
-async function costsBeside(
+function costsBeside(
   others: number,
   root: string,
   trials: number,
@@ -55,16 +82,7 @@ async function costsBeside(
   progress(`one service beside ${others} others ...`);
   const directory = join(root, `beside-${others}`);
   const [release, spec] = [join(directory, 'release'), join(directory, 'cluster.yaml')];
-  await mkdir(release, { recursive: true });
-  const controller = await ControllerProcess.start(directory, 0, '', await packagedNode());
-  const workers = new Workers();
-  const costOf = async (...words: string[]): Promise<number> => {
-    const before = controller.exactCpuSeconds();
-    await controller.command(words);
-    return (controller.exactCpuSeconds() - before) * 1000;
-  };
-  try {
-    await joinNodes({ controller, workers, nodes, progress });
+  return withCluster(directory, progress, async (costOf) => {
     const rounds: Record<Command, number>[] = [];
     for (let round = 0; round < warmUps + trials; round += 1) {
       await writeFile(join(release, 'version'), String(round));
@@ -75,6 +93,26 @@ async function costsBeside(
     }
     const medianOf = (command: Command): number => median(rounds.slice(warmUps).map((one) => one[command]));
     return { deploy: medianOf('deploy'), apply: medianOf('apply') };
+  });
+}
+
+/** Starts a controller with its nodes, and makes the folder `release`. `costOf` runs a command, and returns milliseconds. */
+async function withCluster<T>(
+  directory: string,
+  progress: (text: string) => void,
+  measure: (costOf: (...words: string[]) => Promise<number>) => Promise<T>,
+): Promise<T> {
+  await mkdir(join(directory, 'release'), { recursive: true });
+  await writeFile(join(directory, 'release/version'), '');
+  const controller = await ControllerProcess.start(directory, 0, '', await packagedNode());
+  const workers = new Workers();
+  try {
+    await joinNodes({ controller, workers, nodes, progress });
+    return await measure(async (...words) => {
+      const before = controller.exactCpuSeconds();
+      await controller.command(words);
+      return (controller.exactCpuSeconds() - before) * 1000;
+    });
   } finally {
     await workers.stop();
     await controller.stop();

@@ -9,11 +9,11 @@ import { figuresOf } from './figures.js';
 import { measureEtcd } from './measure-etcd.js';
 import { measureFloor } from './measure-floor.js';
 import { measureShoal } from './measure-shoal.js';
-import { measureOneService } from './one-service.js';
+import { measureOneService, measureQueue } from './one-service.js';
 import { workerCount } from './workers.js';
 
-/** A change on all nodes, compared with etcd; and a change of one service beside others. */
-export const propagationParts = ['all-nodes', 'one-service'] as const;
+/** A change on all nodes, compared with etcd; a change of one service beside others; and a full queue. */
+export const propagationParts = ['all-nodes', 'one-service', 'queue'] as const;
 
 /** The numbers of nodes to measure. Throws UsageError if the options make no sense. */
 export function sizesOf({ links, nodes }: BenchFlags): readonly number[] {
@@ -45,6 +45,7 @@ export async function propagation(options: BenchOptions): Promise<Measurement> {
     }
     if (parts.includes('one-service'))
       figures.push(...(await measureOneService(root, options.trials ?? 20, options.progress)));
+    if (parts.includes('queue')) figures.push(...(await measureQueue(root, options.progress)));
   } finally {
     await rm(root, { recursive: true, force: true });
   }
