@@ -443,6 +443,22 @@ t.test('a hundred changes wait for a canary, the next is refused, and all of the
   for (const revision of queued) t.match(await c.done({ revision, changed: true }), { status: 'succeeded' });
 });
 
+t.test('a release waits until the rollback of its service has ended', async (t) => {
+  const c = await cluster(t, sites);
+  const [first] = c.nodes;
+  const aborted = await c.waiting(c.deploy('shop', 's1', { strategy: 'canary' }));
+  first.behavior = 'hold';
+  await c.driver.request({ what: 'abort', revision: aborted }, admin, async () => {});
+  const hash = await until('the rollback', () => first.report.convergingHash);
+  const next = await c.deploy('shop', 's2');
+  t.match(await c.rollouts.get(next.revision), { queued: { behind: [aborted] } });
+  first.behavior = 'converge';
+  first.finish(hash, 1);
+  t.has(await c.done(next), { status: 'succeeded' });
+  t.has(await c.rollouts.get(aborted), { status: 'aborted', undone: true });
+  t.same(c.running('shop'), ['s2', 's2']);
+});
+
 t.test('an undo removes a canary that a failed release has replaced', async (t) => {
   const c = await cluster(t, sites);
   await c.done(c.deploy('blog', 'b1'));
