@@ -61,6 +61,7 @@ t.test('its administrator pushes, also after a release', { bail: true }, async (
     ${api}/user/repos --json '{"name": "tool"}'; git init -q tool; cd tool
     echo '{"name": "tool", "version": "1.0.0", "bin": "tool", "scripts": {"prepare": "cp source tool"}}' > package.json
     printf '#!/bin/sh\\npsql -Atc "select user"; redis-cli -h $REDIS_HOST -p 9893 ping' > source`);
+  await onNode(guide('If a push hangs')('git config'));
   await push('first');
   const keys = () => onNode('grep -E "SECRET|TOKEN" /run/shoal-app/gitea/app.ini');
   const before = await keys();
