@@ -1,6 +1,7 @@
 import { validate } from '../../base/config/validate.js';
 import { compileSchema, type Validator } from '../../base/config/validator.js';
 import { parseYaml, type YamlDocument } from '../../base/config/yaml-document.js';
+import { memoizeByIdentity } from '../../base/memoize.js';
 import { withInherited } from './extends.js';
 import { SizeBudget } from './size-budget.js';
 import type { ServiceSpec, Spec } from './spec.js';
@@ -36,10 +37,19 @@ export function budgetFor({ file, value }: YamlDocument, limit: number): SizeBud
 export function completeSpec(spec: Spec, document: YamlDocument, budget?: SizeBudget): Spec {
   const services = Object.entries(withInherited(spec.services, document, budget)).map(([name, service]) => [
     name,
-    { ...service, blueprint: withVersion(service), nodes: service.nodes ?? 'all' },
+    completed(service),
   ]);
   return { ...spec, services: Object.fromEntries(services) };
 }
+
+/** Documents share the values of unchanged services. If these stay one object, `internServices` needn't read them again. */
+const completed = memoizeByIdentity(
+  (service: ServiceSpec): ServiceSpec => ({
+    ...service,
+    blueprint: withVersion(service),
+    nodes: service.nodes ?? 'all',
+  }),
+);
 
 function withVersion({ blueprint, blueprintVersion }: ServiceSpec): string {
   return blueprintVersion === undefined || blueprint.includes('@')
