@@ -75,6 +75,7 @@ function refuseProblems({ nodes }: Plan): void {
 
 /** The flags of `withApplyOptions`. */
 export interface ApplyFlags {
+  readonly timeout?: number;
   readonly env?: string;
   readonly reason?: string;
   readonly basedOn?: number;
@@ -110,7 +111,7 @@ export function applySpec(
     const change = await reviewChange(context, client, { ...input, ...options }, flags.yes === true);
     const applied = await applyOnce(context, client, change);
     // After an apply that gave up on the tunnel, its repetition must not report success either.
-    if (!applied.changed && !flags.detach) await awaitEncryption(context, client);
+    if (!applied.changed && !flags.detach) await awaitEncryption(context, client, undefined, flags.timeout);
     if (!applied.changed && !flags.detach && flags.deployed === undefined) await repairReportedDrift(context);
     await followApplied(context, client, located(applied), flags);
   });

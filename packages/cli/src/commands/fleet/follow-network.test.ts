@@ -41,3 +41,11 @@ t.test('a phase that makes no progress ends the wait, with its obstacle', async 
     message: /trying the tunnels. b is offline$/,
   });
 });
+
+t.test("the command's timeout also ends the wait for encryption", async (t) => {
+  const { context, client } = fixture([stuck]);
+  await t.rejects(awaitEncryption(context, client, { revision: 2, from: 1 }, 100), {
+    reason: 'wait-timeout',
+    message: /^Stopped watching after 1 s/,
+  });
+});

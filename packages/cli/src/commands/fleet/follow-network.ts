@@ -70,15 +70,19 @@ export async function followNetwork(
   if (last?.isSettled) return last;
   const hint = 'It continues by itself. To keep watching: shoal network --wait';
   if (context.interrupted.aborted) throw new ShoalError('watch-interrupted', 'Stopped watching', { hint });
-  const text = `Stopped watching after ${limitMs / 1000} s. ${printed.replaceAll('\n ', '')}`;
+  const text = `Stopped watching after ${Math.ceil(limitMs / 1000)} s. ${printed.replaceAll('\n ', '')}`;
   throw new ShoalError('wait-timeout', text, { hint });
 }
 
-/** The tunnel's phases only begin with a rollout, and outlast it. Without `rollout`, it waits whoever changed the setting. */
+/**
+ * The tunnel's phases only begin with a rollout, and outlast it. Without `rollout`, it waits whoever changed the setting.
+ * `timeoutMs`: default: each phase has its own limit.
+ */
 export async function awaitEncryption(
   context: Context,
   client: Client,
   rollout?: Pick<RolloutView, 'revision' | 'from'>,
+  timeoutMs?: number,
 ): Promise<void> {
   const view = await client.call('network.get', {}).catch((error: unknown) => {
     // Whoever may not see the network can't have changed it.
@@ -86,7 +90,7 @@ export async function awaitEncryption(
   });
   if (view === undefined || view.isSettled) return;
   if (rollout !== undefined && !(await changesNetwork(client, rollout))) return;
-  const settled = await followNetwork(context, client, { phaseMs });
+  const settled = await followNetwork(context, client, timeoutMs === undefined ? { phaseMs } : { timeoutMs });
   context.progress(() => `${stateText(settled)}\n`);
 }
 

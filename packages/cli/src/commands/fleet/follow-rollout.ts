@@ -275,17 +275,17 @@ export async function followRollout(
     readonly deploy?: Deploy | undefined;
   } = {},
 ): Promise<void> {
-  const brief = isBrief
-    ? createBriefProgress(palette(process.stderr), performance.now(), deploy?.service)
-    : undefined;
+  const begun = performance.now();
+  const brief = isBrief ? createBriefProgress(palette(process.stderr), begun, deploy?.service) : undefined;
   const ticks = brief && setInterval(() => context.progress(() => brief.tick(performance.now())), 1000);
   const print = createPrinter(context, revision, asOutput, brief);
   await watchUntilEnd(context, client, { revision, timeoutMs }, print).finally(() => clearInterval(ticks));
   const ended = await findRollout(context, client, { revision });
   const end = wait ? await afterWatch(context, client, ended) : ended;
   const failed = failure(end, context, requested) ?? notStarted(end, deploy);
+  const leftMs = timeoutMs && Math.max(1000, timeoutMs - (performance.now() - begun));
   if (end.status === 'succeeded' && failed === undefined && deploy?.withSpec !== false)
-    await awaitEncryption(context, client, end);
+    await awaitEncryption(context, client, end, leftMs);
   const isShown = context.json ? asOutput : failed !== undefined;
   if (isBrief && failed === undefined)
     context.print(briefRolloutText(end, await changedServices(client, end), context.paint, deploy));
