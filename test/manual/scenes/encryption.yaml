@@ -3,4 +3,4 @@ setup: |
   echo '{ cluster: shoal, services: {} }' > cluster.yaml
   shoal apply cluster.yaml
 needsHosts:
-  shoal network --wait: only real nodes have tunnels
+  Turn it on: only real nodes have tunnels
