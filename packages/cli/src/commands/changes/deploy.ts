@@ -38,13 +38,18 @@ async function deploy(
     const run = async (input: OperationInput<'spec.preview'>, located?: LocateWarnings): Promise<void> => {
       if (flags.plan) return showPlan(context, { ...input, uploads, onNodes: false }, {}, located);
       // A mistake in the spec shows before a long upload.
-      await context.withClient((client) => client.call('spec.plan', { ...input, uploads }));
+      const planned = await context.withClient((client) => client.call('spec.plan', { ...input, uploads }));
       await upload(context, release);
       if (flags.spec !== undefined) return applySpec(context, { ...input, uploads }, options, located);
       // Others may have changed the spec during the upload.
       const { spec, warnings, ...base } = await current();
       for (const warning of warnings) context.progress((paint) => `${warningText(warning, paint)}\n`);
-      await applySpec(context, { spec, uploads, ...baseOf(base) }, options);
+      const isSame = base.basedOn === planned.basedOn && base.editOf === input.editOf;
+      await applySpec(
+        context,
+        { spec, uploads, ...baseOf(base) },
+        { ...options, ...(isSame && { planned }) },
+      );
     };
     if (flags.spec !== undefined) return withSpec(context, flags.spec, flags.env, run);
     const { spec, editOf } = await current();

@@ -31,6 +31,7 @@ async function planOf(
  * Summarizes a change, and asks on a terminal if something would be lost. Returns the change to send. Without a
  * terminal or `yes`, the controller decides.
  *
+ * @param planned - its plan, if the caller already has that
  * @throws ShoalError `cancelled`
  */
 export async function reviewChange(
@@ -38,10 +39,11 @@ export async function reviewChange(
   client: ControllerClient,
   change: Change,
   yes: boolean,
+  planned?: Plan,
 ): Promise<Change> {
   const canConfirm = yes || (process.stdin.isTTY && process.stderr.isTTY);
   if (context.json && !canConfirm) return change;
-  const plan = await planOf(client, change);
+  const plan = planned ?? (await planOf(client, change));
   if (plan === undefined || (change.basedOn ?? plan.basedOn) !== plan.basedOn) return change;
   context.progress((paint) => planSummary(plan, paint));
   const mayRevert = change.allowReverts || change.basedOn !== undefined;

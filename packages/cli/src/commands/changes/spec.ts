@@ -85,6 +85,8 @@ export interface ApplyFlags {
   readonly wait?: boolean;
   /** Set by `shoal deploy`: its service. */
   readonly deployed?: string;
+  /** Set by `shoal deploy`: the plan from before its upload, if that still holds. */
+  readonly planned?: Plan;
   readonly accept?: readonly string[];
   readonly strategy?: RolloutStrategy;
 }
@@ -108,7 +110,13 @@ export function applySpec(
     ...(flags.accept === undefined ? {} : { accept: flags.accept }),
   };
   return context.withClient(async (client) => {
-    const change = await reviewChange(context, client, { ...input, ...options }, flags.yes === true);
+    const change = await reviewChange(
+      context,
+      client,
+      { ...input, ...options },
+      flags.yes === true,
+      flags.planned,
+    );
     const applied = await applyOnce(context, client, change);
     // After an apply that gave up on the tunnel, its repetition must not report success either.
     if (!applied.changed && !flags.detach) await awaitEncryption(context, client, undefined, flags.timeout);
