@@ -261,6 +261,7 @@ export * from './model/spec-checks/call-warnings.js';
 export * from './model/spec-checks/check-spec.js';
 export * from './model/spec-checks/check-units.js';
 export * from './model/spec-checks/exposure.js';
+export * from './model/spec-checks/plain-links.js';
 export * from './model/spec-checks/shared-users.js';
 export { checkNewJson, swallowedKeyWarnings } from './model/spec-checks/swallowed-keys.js';
 export { includedText } from './model/spec-folder/part-loader.js';
