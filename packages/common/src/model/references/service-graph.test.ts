@@ -62,6 +62,19 @@ t.test('a spec has one graph, and a question about one service reads no unrelate
   t.strictSame(graph.allDependencies('lb'), ['shop', 'mail', 'api']);
 });
 
+t.test('the next revision keeps the edges of a service, until it or one that it uses changes', async (t) => {
+  const edgeOf = (services: object, name = 'lb') =>
+    serviceGraph(
+      contentOf({ [name]: { blueprint: 'haproxy', params: { service: 'web' } }, ...services }),
+    ).from(name)[0];
+  const first = edgeOf({ web: app(80), other: app(81) });
+  t.equal(edgeOf({ web: app(80), other: app(82) }), first);
+  t.match(edgeOf({ web: app(83) }), { port: 83 });
+  t.equal(edgeOf({})?.pool, undefined, 'the service is removed');
+  t.match(edgeOf({ web: app(80) }), { port: 80 }, 'and added again');
+  t.match(edgeOf({ web: app(80) }, 'twin'), { from: 'twin' }, 'an equal definition under another name');
+});
+
 t.test(
   "a caller's release only waits for that of the service if the call is new, or bypasses the proxy",
   async (t) => {

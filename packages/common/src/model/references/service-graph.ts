@@ -2,16 +2,20 @@ import { reachable } from '../../base/graph-walks.js';
 import { firstOfEach, getOrAdd, groupBy } from '../../base/maps.js';
 import { memoizeByIdentity } from '../../base/memoize.js';
 import type { BlueprintSet, SpecContent } from '../blueprint/blueprint-set.js';
+import { memoizeAcrossSpecs } from '../blueprint/memoize-across-specs.js';
 import type { Spec } from '../spec/spec.js';
 import type { Call } from './calls.js';
 import type { Pool } from './pools.js';
 import { type Edge, type EdgeKind, edgesFrom } from './service-edges.js';
 
+const knownEdges = memoizeAcrossSpecs(edgesFrom);
+
 /**
  * Which service uses which, according to one spec. Get it from `serviceGraph`.
  *
  * A service's edges are found when they are first asked for. So a question about what one service uses costs the same
- * in a spec of any size, and the first one about who uses a service reads the whole spec once.
+ * in a spec of any size, and the first one about who uses a service reads the whole spec once. The graph of the
+ * next revision takes over the edges that its change can't have affected.
  */
 export class ServiceGraph {
   readonly #content: SpecContent;
@@ -32,7 +36,7 @@ export class ServiceGraph {
     const { services } = this.#content.spec;
     const service = Object.hasOwn(services, name) ? services[name] : undefined;
     if (service === undefined) return [];
-    const edges = getOrAdd(this.#outgoing, name, () => edgesFrom(name, service, this.#content));
+    const edges = getOrAdd(this.#outgoing, name, () => knownEdges(name, service, this.#content));
     return ofKinds(edges, kinds);
   }
 

@@ -12,7 +12,8 @@ const collected = new FinalizationRegistry<string>((json) => {
   if (interned.get(json)?.deref() === undefined) interned.delete(json);
 });
 
-const intern = memoizeByIdentity((service: ServiceSpec): ServiceSpec => {
+/** The one object that stands for all equal definitions. */
+export const internService: (service: ServiceSpec) => ServiceSpec = memoizeByIdentity((service) => {
   if (!isJson(service)) return service;
   const json = JSON.stringify(service);
   const known = interned.get(json)?.deref();
@@ -33,7 +34,7 @@ function isJson(value: unknown): boolean {
 
 /** An equal spec whose services are interned. This walks all values, so a new spec must have passed its `SizeBudget`. */
 export function internServices(spec: Spec): Spec {
-  const services = Object.entries(spec.services).map(([name, service]) => [name, intern(service)]);
+  const services = Object.entries(spec.services).map(([name, service]) => [name, internService(service)]);
   return { ...spec, services: Object.fromEntries(services) };
 }
 
@@ -42,5 +43,5 @@ export function memoizeByService<B extends object, R>(
   compute: (blueprint: B, service: ServiceSpec) => R,
 ): (blueprint: B, service: ServiceSpec) => R {
   const memoized = memoizeByIdentities(compute);
-  return (blueprint, service) => memoized(blueprint, intern(service));
+  return (blueprint, service) => memoized(blueprint, internService(service));
 }
