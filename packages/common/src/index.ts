@@ -221,6 +221,7 @@ export { callHoldSeconds, proxyPort } from './model/references/proxy-port.js';
 export * from './model/references/secret-uses.js';
 export type { Edge, EdgeKind } from './model/references/service-edges.js';
 export * from './model/references/service-graph.js';
+export * from './model/references/service-secrets.js';
 export * from './model/references/upload-references.js';
 export * from './model/routing/forwarding.js';
 export * from './model/routing/sites.js';

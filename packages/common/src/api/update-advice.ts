@@ -1,4 +1,5 @@
 import { compareVersions } from '../base/compare-versions.js';
+import { getOrAdd } from '../base/maps.js';
 import { releasedChanges, releasedFaults } from '../model/kinds/released-blueprints.js';
 import type { ServiceSpec } from '../model/spec/spec.js';
 import type { KnownFault, UpgradeStep } from './views/upgrade-views.js';
@@ -20,16 +21,21 @@ export function mentionsKey({ definition }: Pick<VersionedService, 'definition'>
   return isIn(definition);
 }
 
+/** By `blueprint@version`. Each change and each status asks for all services, and most share their version. */
+const faultsByVersion = new Map<string, readonly (KnownFault & { readonly key: string | undefined })[]>();
+
 /** What is known to be wrong with this version for this service, the worst first. */
 export function knownFaults(one: VersionedService): KnownFault[] {
-  return (['data', 'security', 'other'] as const).flatMap((risk) =>
-    releasedFaults[risk]
-      .filter(
-        ([of, since, fixedIn]) => of === one.blueprint && isBefore(one, fixedIn) && !isBefore(one, since),
-      )
-      .filter(([, , , , key]) => key === undefined || mentionsKey(one, key))
-      .map(([, , , text]) => ({ risk, text })),
+  const ofVersion = getOrAdd(faultsByVersion, `${one.blueprint}@${one.version}`, () =>
+    (['data', 'security', 'other'] as const).flatMap((risk) =>
+      releasedFaults[risk]
+        .filter(
+          ([of, since, fixedIn]) => of === one.blueprint && isBefore(one, fixedIn) && !isBefore(one, since),
+        )
+        .map(([, , , text, key]) => ({ risk, text, key })),
+    ),
   );
+  return ofVersion.flatMap(({ key, ...fault }) => (key === undefined || mentionsKey(one, key) ? fault : []));
 }
 
 /** What to consider before these services get the newest versions of their blueprints. */

@@ -8,5 +8,5 @@ const read = (text: string) =>
  * such as that of an agent that has never reported, comes first.
  */
 export function compareVersions(a: string, b: string): number {
-  return loadSemver().compare(read(a), read(b));
+  return a === b ? 0 : loadSemver().compare(read(a), read(b));
 }

@@ -15,8 +15,11 @@ import {
   expandedSize,
   featuresOf,
   formatProblem,
+  getOrAdd,
   type HiddenNames,
   internServices,
+  isMapping,
+  memoizeByIdentity,
   namedNodes,
   noticeText,
   type Problem,
@@ -64,6 +67,18 @@ const longestSpec = 900_000;
 export function checkSpecSize(text: string, file: string): void {
   if (Buffer.byteLength(text) > longestSpec)
     throw new ShoalError('spec-too-large', `${file}: a spec can have at most ${longestSpec} bytes`);
+}
+
+/** By the limit of their size. A change is checked for its plan and again for its commit, and the next change starts from it. */
+const validSpecs = memoizeByIdentity((_value: object) => new Map<number, Spec>());
+
+/** The same object for documents with the same value. @throws ShoalError `invalid_input` */
+function validSpec(document: YamlDocument, limit: number): Spec {
+  const known = isMapping(document.value) ? validSpecs(document.value) : new Map<number, Spec>();
+  return getOrAdd(known, limit, () => {
+    const budget = budgetFor(document, limit);
+    return internServices(completeSpec(validate(document, specValidator), document, budget));
+  });
 }
 
 /** The YAML of a spec, and the name of its file for messages. */
@@ -205,10 +220,7 @@ export class SpecChecker {
     attached?: OpenedAttachments,
   ): Promise<CheckedSpec> {
     const limit = await this.#expansionLimit();
-    const specOf = (document: YamlDocument): Spec => {
-      const budget = budgetFor(document, limit);
-      return internServices(completeSpec(validate(document, specValidator), document, budget));
-    };
+    const specOf = (document: YamlDocument): Spec => validSpec(document, limit);
     const sent = await parseSpecYaml(text, file);
     const withEdits = async (
       document: YamlDocument,

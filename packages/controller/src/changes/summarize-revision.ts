@@ -1,4 +1,4 @@
-import { listed, type RevisionSummary, type Spec } from '@shoal/common';
+import { listed, type RevisionSummary, type ServiceSpec, type Spec } from '@shoal/common';
 import { changedSecrets } from '../records/manifests/changed-secrets.js';
 import type { RevisionRecord } from '../records/manifests/revisions.js';
 import { changedKeys } from './edits/merge-edit.js';
@@ -35,23 +35,28 @@ export function summarizeRevision(
   };
 }
 
+function editedKeys(
+  { params: oldParams = {}, ...old }: ServiceSpec,
+  { params = {}, ...now }: ServiceSpec,
+): string[] {
+  return [...changedKeys(oldParams, params), ...changedKeys(old, now)];
+}
+
 function changedServices(
   before: RevisionWithSpec,
   after: RevisionWithSpec,
 ): { name: string; what: string[] }[] {
   const secrets = changedSecrets(after.spec, before.secrets, after.secrets);
-  return Object.entries(after.spec.services).flatMap(([name, { params = {}, ...service }]) => {
+  return Object.entries(after.spec.services).flatMap(([name, service]) => {
     const was = Object.hasOwn(before.spec.services, name) ? before.spec.services[name] : undefined;
     if (was === undefined) return [];
-    const { params: oldParams = {}, ...old } = was;
-    const written = [...changedKeys(oldParams, params), ...changedKeys(old, service)];
     const decisions = ({ blueprints, images, placement }: RevisionWithSpec) => ({
       blueprint: blueprints[service.blueprint],
       image: images?.[name],
       nodes: placement?.[name],
     });
     const what = new Set([
-      ...written,
+      ...(was === service ? [] : editedKeys(was, service)),
       ...changedKeys(decisions(before), decisions(after)),
       ...secrets.filter(({ services }) => services.includes(name)).map((one) => `secret ${one.name}`),
     ]);

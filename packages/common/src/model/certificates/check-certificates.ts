@@ -7,6 +7,7 @@ import {
   certificatePlaces,
   certificateReferences,
   type SpecCertificateUse,
+  usesCertificates,
 } from '../references/certificate-references.js';
 import type { ServiceSpec } from '../spec/spec.js';
 import type { CertificateView } from './certificate-views.js';
@@ -57,6 +58,7 @@ export function certificateFindings(
   { name: serviceName, service, blueprint, nodes }: ServiceInCluster,
   certificates: CertificateContext | undefined,
 ): CertificateFinding[] {
+  if (!usesCertificates(blueprint, service)) return [];
   const running = certificates?.running.filter((use) => use.service === serviceName) ?? [];
   const findings = new Map<string, CertificateFinding>();
   const add = (path: DocumentPath, message: string | undefined, isWarning: boolean) => {

@@ -16,7 +16,7 @@ import type {
   ManifestSecret,
   ManifestService,
 } from '../manifest/manifest.js';
-import { type NodePlace, resolveParams, runsOn, servicesOn } from '../manifest/resolve-params.js';
+import { type NodePlace, resolveParams } from '../manifest/resolve-params.js';
 import { withSessionAffinity } from '../manifest/session-affinity.js';
 import { compileTasks } from '../manifest/tasks.js';
 import { compileExtraTime, withDuration } from '../manifest/time-limits.js';
@@ -43,12 +43,11 @@ import { serviceGraph } from '../references/service-graph.js';
 import { healthHeaders, proxiedSites } from '../routing/forwarding.js';
 import type { BalancerParams } from '../routing/sites.js';
 import { secretReferences } from '../secrets/references.js';
-import { orderServices } from '../spec/service-order.js';
 import type { NodeSelector, Params, ServiceSpec, Spec } from '../spec/spec.js';
 import { mayOverflowTags } from '../template/service-tags.js';
 import { awaitedTasks } from './awaited-tasks.js';
 import { compileSteps, withoutUnusedPrograms } from './compile-steps.js';
-import { placementOfService } from './placement.js';
+import { orderedServicesOn, placementOfService } from './placement.js';
 import { proxiesOf, usesProxies } from './proxies.js';
 import { firewallOf } from './reachability.js';
 
@@ -86,8 +85,9 @@ export function compileManifest(sources: ManifestSources, known: ServiceEntries 
   const { spec, blueprints, clusterId, node, revision, secrets = {} } = sources;
   const problems: Problem[] = [];
   const services: ManifestService[] = [];
+  const names = orderedServicesOn(spec, node);
   // Other nodes don't need it, and keep their content hash.
-  const marksPooled = mayOverflowTags(servicesOn(spec, node));
+  const marksPooled = mayOverflowTags(names);
   const isPooled = (name: string): boolean =>
     marksPooled && serviceGraph(sources).to(name, 'backend', 'call').length > 0;
   let balancers: readonly BalancerParams[] | undefined;
@@ -95,9 +95,9 @@ export function compileManifest(sources: ManifestSources, known: ServiceEntries 
     balancers ??= balancerParamsOf(sources);
     return healthHeaders(proxiedSites(service, balancers));
   };
-  for (const name of orderServices(spec.services)) {
+  for (const name of names) {
     const service = spec.services[name];
-    if (service === undefined || !runsOn(service, node)) continue;
+    if (service === undefined) continue;
     const blueprint = blueprints.get(service.blueprint);
     if (blueprint === undefined) {
       problems.push({ message: `services.${name}: unknown blueprint "${service.blueprint}"` });

@@ -1,7 +1,8 @@
 import { getOrAdd } from '../../base/maps.js';
 import { memoizeByIdentity } from '../../base/memoize.js';
-import { type NodePlace, runsOn } from '../manifest/resolve-params.js';
+import { type NodePlace, servicesOn } from '../manifest/resolve-params.js';
 import { namedNodes } from '../spec/rename-nodes.js';
+import { orderServices } from '../spec/service-order.js';
 import type { ServiceSpec, Spec } from '../spec/spec.js';
 
 /** Nodes that no service names only differ by their site. */
@@ -13,17 +14,27 @@ const placementsIn = memoizeByIdentity((services: Spec['services']) => ({
 /** Returns the same text for nodes whose manifests have the same content. */
 export function placementOf({ services }: Pick<Spec, 'services'>, node: NodePlace): string {
   const find = (): string =>
-    Object.entries(services)
-      .flatMap(([name, service]) => (runsOn(service, node) ? placementOfService(name, service, node) : []))
+    servicesOn({ services }, node)
+      .map((name) => placementOfService(name, services[name] ?? {}, node))
       .join();
   const { named, known } = placementsIn(services);
   return getOrAdd(known, named.has(node.name) ? `${node.site} ${node.name}` : node.site, find);
 }
 
+const ranksIn = memoizeByIdentity(
+  (services: Spec['services']) => new Map(orderServices(services).map((name, rank) => [name, rank])),
+);
+
+/** The services of a node, in the order of `orderServices`. */
+export function orderedServicesOn(spec: Pick<Spec, 'services'>, node: NodePlace): string[] {
+  const ranks = ranksIn(spec.services);
+  return servicesOn(spec, node).sort((a, b) => (ranks.get(a) ?? 0) - (ranks.get(b) ?? 0));
+}
+
 /** Returns the same text for nodes on which a service has the same parameters. */
 export function placementOfService(
   name: string,
-  { perSite = {}, perNode = {} }: ServiceSpec,
+  { perSite = {}, perNode = {} }: Pick<ServiceSpec, 'perSite' | 'perNode'>,
   node: NodePlace,
 ): string {
   const site = Object.hasOwn(perSite, node.site) ? node.site : null;

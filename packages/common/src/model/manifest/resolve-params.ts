@@ -24,9 +24,21 @@ export function runsOn(service: Pick<ServiceSpec, 'nodes'>, node: NodePlace): bo
   return nodes.length <= longestSearched ? nodes.includes(node.name) : setOf(nodes).has(node.name);
 }
 
-/** The names of the services that run on a node. */
+/** Callers ask for every node, and most services name only a few. */
+const placedIn = memoizeByIdentity((services: Spec['services']) => {
+  const all = Object.entries(services).map(([name, { nodes }], index) => ({ name, nodes, index }));
+  const byNode = new Map<string, typeof all>();
+  for (const one of all)
+    for (const node of Array.isArray(one.nodes) ? setOf(one.nodes) : [])
+      getOrAdd(byNode, node, () => []).push(one);
+  return { byNode, bySelector: all.filter(({ nodes }) => !Array.isArray(nodes)) };
+});
+
+/** The names of the services that run on a node, in the spec's order. */
 export function servicesOn({ services }: Pick<Spec, 'services'>, node: NodePlace): string[] {
-  return Object.entries(services).flatMap(([name, service]) => (runsOn(service, node) ? name : []));
+  const { byNode, bySelector } = placedIn(services);
+  const own = [...(byNode.get(node.name) ?? []), ...bySelector.filter((one) => runsOn(one, node))];
+  return own.sort((a, b) => a.index - b.index).map(({ name }) => name);
 }
 
 /** One place in a service that sets parameters. */
@@ -125,15 +137,15 @@ export function resolveParams(blueprint: Blueprint, service: ServiceSpec, node: 
 }
 
 /** The parameters that `params` gives, and those that each override gives on top of it. */
-export function resolveEachLayer(
+export const resolveEachLayer: (
   blueprint: Pick<Blueprint, 'parameters'>,
   service: ServiceSpec,
-): ResolvedParams[] {
+) => readonly ResolvedParams[] = memoizeByService((blueprint, service) => {
   const layers = paramLayers(service);
   const base = layers.slice(0, 1);
   const stacks = [base, ...layers.slice(1).map((layer) => [...base, layer])];
   return stacks.map((stack) => resolveStack(blueprint, service, stack));
-}
+});
 
 /**
  * The parameters of a service on these nodes, once for each combination of layers. If it runs on none of them:
@@ -143,10 +155,11 @@ export function resolveOnNodes(
   blueprint: Pick<Blueprint, 'parameters'>,
   service: ServiceSpec,
   nodes: readonly NodePlace[],
-): ResolvedParams[] {
-  const hasOverrides = paramLayers(service).length > 1;
+): readonly ResolvedParams[] {
+  const eachLayer = resolveEachLayer(blueprint, service);
+  const hasOverrides = eachLayer.length > 1;
   const placed = hasOverrides ? nodes.filter((node) => runsOn(service, node)) : [];
+  if (placed.length === 0) return eachLayer.slice(0, 1);
   const stacks = placed.map((node) => paramLayers(service, node));
-  if (stacks.length === 0) stacks.push(paramLayers(service).slice(0, 1));
   return [...new Set(stacks.map((layers) => resolveStack(blueprint, service, layers)))];
 }

@@ -1,4 +1,6 @@
+import type { Blueprint } from '../blueprint/blueprint.js';
 import type { BlueprintSet } from '../blueprint/blueprint-set.js';
+import { memoizeByService } from '../spec/intern-services.js';
 import type { Params, ServiceSpec, Spec } from '../spec/spec.js';
 import { keyIn, paramLayers } from './resolve-params.js';
 
@@ -9,23 +11,25 @@ import { keyIn, paramLayers } from './resolve-params.js';
 export function withNamesOf(spec: Spec, model: Spec, blueprints: BlueprintSet): Spec {
   const services = Object.entries(spec.services).map(([name, service]) => {
     const other = Object.hasOwn(model.services, name) ? model.services[name] : undefined;
-    return [name, other === undefined ? service : renamed(service, keysOf(other, blueprints))];
+    const blueprint = other && blueprints.get(other.blueprint);
+    return [name, other && blueprint ? renamed(service, keysOf(blueprint, other)) : service];
   });
   return { ...spec, services: Object.fromEntries(services) };
 }
 
 /** The key that a service uses for a parameter with two names, by both names. */
-function keysOf(service: ServiceSpec, blueprints: BlueprintSet): ReadonlyMap<string, string> {
+const keysOf = memoizeByService((blueprint: Blueprint, service): ReadonlyMap<string, string> => {
   const keys = new Map<string, string>();
-  for (const [name, schema] of Object.entries(blueprints.get(service.blueprint)?.parameters ?? {})) {
+  for (const [name, schema] of Object.entries(blueprint.parameters)) {
     const [used] = paramLayers(service).flatMap(({ params }) => keyIn(params, name, schema) ?? []);
     if (used !== undefined && schema.formerName !== undefined)
       keys.set(name, used).set(schema.formerName, used);
   }
   return keys;
-}
+});
 
 function renamed(service: ServiceSpec, keys: ReadonlyMap<string, string>): ServiceSpec {
+  if (keys.size === 0) return service;
   const rename = (params: Params): Params =>
     Object.fromEntries(Object.entries(params).map(([key, value]) => [keys.get(key) ?? key, value]));
   const renameEach = (layers: Readonly<Record<string, Params>>) =>

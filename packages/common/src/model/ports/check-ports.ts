@@ -7,11 +7,18 @@ import { listed } from '../../base/text/listed.js';
 import type { BlueprintSet } from '../blueprint/blueprint-set.js';
 import { parameterPlaces } from '../blueprint/schema-places.js';
 import { placementOf } from '../compiler/placement.js';
-import { keyIn, paramLayers, resolveLayers, runsOn } from '../manifest/resolve-params.js';
+import { keyIn, paramLayers, resolveLayers, servicesOn } from '../manifest/resolve-params.js';
 import type { Spec } from '../spec/spec.js';
 import { usedVariables } from '../template/used-variables.js';
 import { portsClash } from './listening-port.js';
-import { familyOf, type NodeWithAddress, type SpecPort, sharedSpecPorts, textsOfPort } from './spec-ports.js';
+import {
+  familyOf,
+  type NodeWithAddress,
+  type SpecPort,
+  type SpecPorts,
+  sharedSpecPorts,
+  textsOfPort,
+} from './spec-ports.js';
 
 /** Two services that need the same port on the same nodes. */
 interface Clash {
@@ -57,16 +64,17 @@ async function clashesOf(
   blueprints: BlueprintSet,
   nodes: readonly NodeWithAddress[],
 ): Promise<readonly Clash[]> {
-  const services = Object.entries(spec.services).flatMap(([name, service]) => {
+  const services = new Map<string, { name: string; ports: SpecPorts }>();
+  for (const [name, service] of Object.entries(spec.services)) {
     const blueprint = blueprints.get(service.blueprint);
-    if (blueprint?.ports === undefined || service.count !== undefined) return [];
-    return [{ name, service, ports: sharedSpecPorts(name, service, blueprint) }];
-  });
+    if (blueprint?.ports !== undefined && service.count === undefined)
+      services.set(name, { name, ports: sharedSpecPorts(name, service, blueprint) });
+  }
   const found = new Map<string, Clash>();
   /** Kinds of nodes whose ports can't clash, whatever their addresses are. */
   const safe = new Set<string>();
   for (const node of nodes) {
-    const placed = services.filter(({ service }) => runsOn(service, node));
+    const placed = servicesOn(spec, node).flatMap((name) => services.get(name) ?? []);
     if (placed.length < 2) continue;
     const kind = `${familyOf(node)} ${placementOf(spec, node)}`;
     if (safe.has(kind)) continue;

@@ -6,7 +6,7 @@ import { referencePlaces, type SchemaPlace } from '../blueprint/schema-places.js
 import { resolveEachLayer } from '../manifest/resolve-params.js';
 import type { PlacedReference } from '../secrets/references.js';
 import { memoizeByService } from '../spec/intern-services.js';
-import type { Params, Spec } from '../spec/spec.js';
+import type { Params, ServiceSpec, Spec } from '../spec/spec.js';
 
 /** Whether a value has the form `{ certificate: NAME }`. Only its place makes it a reference. */
 function isCertificateReference(value: unknown): value is { readonly certificate: string } {
@@ -78,6 +78,11 @@ export function certificateUses(
     const blueprint = blueprints.get(definition.blueprint);
     return blueprint ? usesOf(blueprint, definition).map((use) => ({ service, ...use })) : [];
   });
+}
+
+/** Whether a service refers to a certificate on any node. */
+export function usesCertificates(blueprint: Blueprint, service: ServiceSpec): boolean {
+  return usesOf(blueprint, service).length > 0;
 }
 
 const usesOf = memoizeByService((blueprint: Blueprint, definition) => {

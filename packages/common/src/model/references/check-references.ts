@@ -1,5 +1,6 @@
 import { meantOrKnown } from '../../base/config/nearest.js';
 import type { DocumentPath } from '../../base/config/yaml-document.js';
+import { memoizeByIdentity } from '../../base/memoize.js';
 import type { BlueprintSet } from '../blueprint/blueprint-set.js';
 import { mainPort } from '../manifest/backend-ports.js';
 import { paramLayers } from '../manifest/resolve-params.js';
@@ -63,23 +64,29 @@ export function addressMistakes(
 const referenceInText =
   /\{ ?(secret|address|host): ?([a-z0-9._-]{1,63})(, ?via: ?proxy(?:,(?:[^{}]|\{[^{}]*\})*?)?)? ?\}/g;
 
+/** The texts of a service that have something like a reference, whatever it names. */
+const suspectsIn = memoizeByIdentity((service: ServiceSpec) => {
+  const search = (value: unknown, path: DocumentPath): { path: DocumentPath; matches: string[][] }[] => {
+    if (typeof value === 'object' && value !== null)
+      return Object.entries(value).flatMap(([key, part]) =>
+        search(part, [...path, Array.isArray(value) ? Number(key) : key]),
+      );
+    const matches = [...String(value).matchAll(referenceInText)];
+    return matches.length === 0 ? [] : [{ path, matches }];
+  };
+  return paramLayers(service).flatMap(({ params, path }) => search(params, path));
+});
+
 /** Texts that look as if they referred to one of these secrets or services. They are passed on as they are. */
 export function literalReferences(
   service: ServiceSpec,
   known: Readonly<Record<'secret' | 'address', readonly string[]>>,
 ): ReferenceFinding[] {
-  const search = (value: unknown, path: DocumentPath): ReferenceFinding[] => {
-    if (typeof value === 'object' && value !== null)
-      return Object.entries(value).flatMap(([key, part]) =>
-        search(part, [...path, Array.isArray(value) ? Number(key) : key]),
-      );
+  return suspectsIn(service).flatMap(({ path, matches }) => {
     const [text, key, found, via] =
-      [...String(value).matchAll(referenceInText)].find(([, kind, name = '']) =>
-        known[kind === 'secret' ? kind : 'address'].includes(name),
-      ) ?? [];
+      matches.find(([, kind, name = '']) => known[kind === 'secret' ? kind : 'address'].includes(name)) ?? [];
     if (text === undefined) return [];
     const advice = `write the text in parts: { url: ["before", { ${key}: ${found}${via ?? ''} }, "after"] }, or with "text" for no encoding`;
     return [{ path, message: `"${text}" is inside a text, so it isn't replaced; ${advice}` }];
-  };
-  return paramLayers(service).flatMap(({ params, path }) => search(params, path));
+  });
 }

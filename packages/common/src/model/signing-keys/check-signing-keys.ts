@@ -1,8 +1,10 @@
 import { formatDuration } from '../../base/config/duration.js';
 import type { DocumentPath } from '../../base/config/yaml-document.js';
+import type { Blueprint } from '../blueprint/blueprint.js';
 import type { BlueprintSet } from '../blueprint/blueprint-set.js';
 import { resolveEachLayer } from '../manifest/resolve-params.js';
 import { signingKeyReferences } from '../references/key-references.js';
+import { memoizeByService } from '../spec/intern-services.js';
 import { keySettingsOf } from '../spec/key-settings.js';
 import type { Spec } from '../spec/spec.js';
 
@@ -33,6 +35,13 @@ function* declarationFindings({ signingKeys = {} }: Spec, hasController: boolean
   }
 }
 
+/** With their paths within the service. */
+const referencesOf = memoizeByService((blueprint: Blueprint, service) =>
+  resolveEachLayer(blueprint, service).flatMap(({ params, sourceOf }) =>
+    signingKeyReferences(blueprint, params).map(({ path, name }) => ({ path: sourceOf(path), name })),
+  ),
+);
+
 function* referenceFindings(
   { services, signingKeys = {} }: Spec,
   blueprints: BlueprintSet,
@@ -41,14 +50,12 @@ function* referenceFindings(
   for (const [serviceName, service] of Object.entries(services)) {
     const blueprint = blueprints.get(service.blueprint);
     if (blueprint === undefined) continue;
-    for (const { params, sourceOf } of resolveEachLayer(blueprint, service)) {
-      for (const { path, name } of signingKeyReferences(blueprint, params)) {
-        if (declared.includes(name)) continue;
-        yield {
-          path: ['services', serviceName, ...sourceOf(path), 'signingKey'],
-          message: `unknown signing key "${name}"; declare it in the spec: signingKeys: { ${name}: {} }`,
-        };
-      }
+    for (const { path, name } of referencesOf(blueprint, service)) {
+      if (declared.includes(name)) continue;
+      yield {
+        path: ['services', serviceName, ...path, 'signingKey'],
+        message: `unknown signing key "${name}"; declare it in the spec: signingKeys: { ${name}: {} }`,
+      };
     }
   }
 }

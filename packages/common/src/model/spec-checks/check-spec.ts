@@ -29,7 +29,7 @@ import { addressMistakes, literalReferences } from '../references/check-referenc
 import { joinedMistakes } from '../references/joined-mistakes.js';
 import { valueAt } from '../references/joined-texts.js';
 import { parameterMistakes } from '../references/parameters.js';
-import { secretReferences } from '../secrets/references.js';
+import { serviceSecrets } from '../references/service-secrets.js';
 import { signingKeyFindings } from '../signing-keys/check-signing-keys.js';
 import { extendsMistake } from '../spec/extends.js';
 import { memoizeByService } from '../spec/intern-services.js';
@@ -117,13 +117,14 @@ export function checkSpec(
     certificate: known.map(({ name }) => name).filter((name) => !hiddenCertificates?.has(name)),
     secret: referable.secret,
   };
+  const places = placesIn(context.nodes);
   checkOffSite(spec, context, report);
   for (const [name, service] of Object.entries(spec.services)) {
     // Names are keys of plain objects. This only matches `constructor`, which each of them seems to have.
     if (name in Object.prototype && !present.isStored)
       report(['services', name], `a service can't be named "${name}"; choose another name`, 'key');
     checkNeeds(service, ['services', name, 'needs'], spec, report);
-    checkNodes(service, ['services', name], context, report);
+    checkNodes(service, ['services', name], places, context, report);
     const blueprint = blueprints.get(service.blueprint);
     if (blueprint === undefined) {
       report(['services', name, 'blueprint'], unknownBlueprint(service, blueprints));
@@ -199,8 +200,7 @@ function checkNeeds(service: ServiceSpec, path: DocumentPath, { services }: Spec
 
 /** Checks the names in the rollout's settings. */
 function checkRollout(spec: Spec, { nodes, ...former }: SpecContext, report: Report): void {
-  const names = nodes.map(({ name }) => name);
-  const sites = [...new Set(nodes.map(({ site }) => site))];
+  const { names, sites } = placesIn(nodes);
   for (const [path, rollout] of rolloutSections(spec)) {
     for (const [index, site] of (rollout.order ?? []).entries()) {
       if (sites.includes(site)) continue;
@@ -261,14 +261,17 @@ function unknownBlueprint(service: ServiceSpec, blueprints: BlueprintSet): strin
   return `unknown blueprint "${name}"${meantOrKnown(name, names)}`;
 }
 
+function placesIn(nodes: readonly NodePlace[]): Record<'names' | 'sites', readonly string[]> {
+  return { names: nodes.map(({ name }) => name), sites: [...new Set(nodes.map(({ site }) => site))] };
+}
+
 function checkNodes(
   service: ServiceSpec,
   path: DocumentPath,
-  { nodes, ...former }: SpecContext,
+  { names, sites }: ReturnType<typeof placesIn>,
+  former: SpecContext,
   report: Report,
 ): void {
-  const names = nodes.map(({ name }) => name);
-  const sites = [...new Set(nodes.map(({ site }) => site))];
   const check = (
     kind: string,
     name: string,
@@ -369,15 +372,19 @@ function checkSecrets(
   report: Report,
 ): void {
   const known = secrets?.names ?? [];
-  for (const layer of [...layersOf(service, path), { params: service.logs, path: [...path, 'logs'] }]) {
-    for (const reference of secretReferences(layer.params, layer.path)) {
-      if (known.includes(reference.name)) continue;
-      // No similar name is suggested: taking it would give this service another one's password.
-      const hint = secrets?.howToSet(reference.name) ?? 'no secrets exist here';
-      report([...reference.path, 'secret'], `unknown secret "${reference.name}"; ${hint}`);
-    }
+  for (const reference of serviceSecrets(service)) {
+    if (known.includes(reference.name)) continue;
+    // No similar name is suggested: taking it would give this service another one's password.
+    const hint = secrets?.howToSet(reference.name) ?? 'no secrets exist here';
+    report([...path, ...reference.path, 'secret'], `unknown secret "${reference.name}"; ${hint}`);
   }
 }
+
+/** Whether each parameter has a value on any node. Overrides can't take a value away. */
+const isComplete = memoizeByService((blueprint: Blueprint, service) => {
+  const [shared] = resolveOnNodes(blueprint, service, []);
+  return Object.keys(blueprint.parameters).every((name) => shared?.params[name] !== undefined);
+});
 
 function checkMissing(
   service: ServiceSpec,
@@ -386,9 +393,7 @@ function checkMissing(
   nodes: readonly NodePlace[],
   report: Report,
 ): void {
-  const [shared] = resolveOnNodes(blueprint, service, []);
-  // Overrides can't take a value away.
-  if (Object.keys(blueprint.parameters).every((name) => shared?.params[name] !== undefined)) return;
+  if (isComplete(blueprint, service)) return;
   const placed = nodes.filter((node) => runsOn(service, node));
   const resolved = placed.map((node) => ({ node, params: resolveParams(blueprint, service, node) }));
   for (const [name, schema] of Object.entries(blueprint.parameters)) {

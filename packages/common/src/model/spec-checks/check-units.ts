@@ -36,12 +36,14 @@ export async function checkUnits(
 ): Promise<void> {
   const keyOf = ({ unit, first, second }: Clash, node: string) =>
     [unit, node, ...[first, second].sort()].join();
+  const clashes = await clashesOf(wanted, nodes);
+  if (clashes.length === 0) return;
   const known = new Set(
     (await Promise.all(running.map((content) => clashesOf(content, nodes))))
       .flat()
       .flatMap((clash) => clash.nodes.map((node) => keyOf(clash, node))),
   );
-  const problems = (await clashesOf(wanted, nodes)).flatMap((clash) => {
+  const problems = clashes.flatMap((clash) => {
     const names = clash.nodes.filter((node) => !known.has(keyOf(clash, node)));
     if (names.length === 0) return [];
     const where = `${names.length === 1 ? 'node' : 'nodes'} ${listed(names, 3)}`;

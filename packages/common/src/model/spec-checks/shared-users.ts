@@ -2,7 +2,7 @@ import { listed } from '../../base/text/listed.js';
 import type { Blueprint } from '../blueprint/blueprint.js';
 import type { BlueprintSet } from '../blueprint/blueprint-set.js';
 import { kindOf } from '../blueprint/kind.js';
-import { type NodePlace, resolveParams, runsOn } from '../manifest/resolve-params.js';
+import { type NodePlace, resolveParams, servicesOn } from '../manifest/resolve-params.js';
 import { applicationUser } from '../spec/application-user.js';
 import type { ServiceSpec, Spec } from '../spec/spec.js';
 
@@ -17,9 +17,10 @@ export function sharedUserWarnings(
     return blueprint === undefined ? [] : { name, service, blueprint };
   });
   if (!known.some(({ blueprint }) => kindOf(blueprint) === 'application')) return [];
+  const byName = new Map(known.map((one) => [one.name, one]));
   const warnings = nodes.flatMap((node) => {
     const byUser = new Map<string, typeof known>();
-    for (const one of known.filter(({ service }) => runsOn(service, node)))
+    for (const one of servicesOn({ services }, node).flatMap((name) => byName.get(name) ?? []))
       for (const user of usersOf(one, node)) byUser.set(user, [...(byUser.get(user) ?? []), one]);
     return [...byUser]
       .filter(

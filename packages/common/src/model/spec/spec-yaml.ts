@@ -44,7 +44,12 @@ const keptCharacters = 2_000_000;
 /** By their sources. Undefined: it is no valid mapping, or has something to warn about. */
 const parsed = { pieces: new Map<string, Piece | undefined>(), characters: 0 };
 
-/** `parseYamlAsync` for a spec. Documents share the values of equal services, so these must not be changed. */
+/** The steps of one change read the same few texts: the spec before it, as it was sent, and with its uploads. */
+const keptTexts = 4;
+/** By their texts. The one that was asked for last is the last. */
+const recent = new Map<string, Pieces | undefined>();
+
+/** `parseYamlAsync` for a spec. Documents share the values of equal texts and services, so these must not be changed. */
 export async function parseSpecYaml(text: string, file: string): Promise<YamlDocument> {
   const pieces = await piecesOf(text);
   if (pieces === undefined) return parseYamlAsync(text, file);
@@ -81,11 +86,19 @@ export async function setInSpecYaml(
     edited += result.slice(header.length);
   }
   edited += pieces.tail.source;
-  const isRight = isDeepStrictEqual((await piecesOf(edited))?.value, value);
-  return isRight ? { text: edited, value } : setInYamlAsync(text, edits);
+  const found = (await piecesOf(edited))?.value;
+  return isDeepStrictEqual(found, value) ? { text: edited, value: found } : setInYamlAsync(text, edits);
 }
 
 async function piecesOf(text: string): Promise<Pieces | undefined> {
+  const pieces = recent.has(text) ? recent.get(text) : await findPieces(text);
+  recent.delete(text);
+  recent.set(text, pieces);
+  for (const old of [...recent.keys()].slice(0, -keptTexts)) recent.delete(old);
+  return pieces;
+}
+
+async function findPieces(text: string): Promise<Pieces | undefined> {
   const [before, ...rest] = cut(text);
   if (before === undefined) return undefined;
   const after = rest.pop();

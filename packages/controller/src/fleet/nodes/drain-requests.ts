@@ -122,7 +122,8 @@ export class DrainRequests {
 
 /** A notice for each service that operators have drained on all nodes that run it. */
 export function drainNotices(nodes: readonly NodeView[]): Notice[] {
-  const names = new Set(nodes.flatMap(({ services }) => services.map(({ service }) => service)));
+  const drained = nodes.filter(({ drainAsked }) => drainAsked.length > 0);
+  const names = new Set(drained.flatMap(({ services }) => services.map(({ service }) => service)));
   const has = (list: readonly string[], service: string): boolean =>
     list.includes(everyService) || list.includes(service);
   return [...names].sort().flatMap((name) => {

@@ -1,4 +1,4 @@
-import { type SecretChange, type Spec, secretReferences } from '@shoal/common';
+import { type SecretChange, type Spec, serviceSecrets } from '@shoal/common';
 
 /** Secrets of the spec whose version has changed (versions by name). */
 export function changedSecrets(
@@ -17,8 +17,8 @@ export function changedSecrets(
 /** The services of the spec that use each secret, by its name. */
 export function servicesBySecret(spec: Spec): ReadonlyMap<string, string[]> {
   const users = new Map<string, string[]>();
-  for (const [service, { params, perSite, perNode, logs }] of Object.entries(spec.services)) {
-    for (const { name } of secretReferences([params, perSite, perNode, logs])) {
+  for (const [service, definition] of Object.entries(spec.services)) {
+    for (const { name } of serviceSecrets(definition)) {
       const own = users.get(name) ?? [];
       if (own.at(-1) !== service) own.push(service);
       users.set(name, own);

@@ -1,5 +1,5 @@
 import type { Logger, RolloutView, SecretView, SerialQueue, Spec } from '@shoal/common';
-import { resolveParams, runsOn, ShoalError, secretReferences } from '@shoal/common';
+import { resolveParams, runsOn, ShoalError, secretReferences, serviceSecrets } from '@shoal/common';
 import type { Actor } from '../../base/callers/actor.js';
 import { getJson, listJson, putJson } from '../../base/store/json.js';
 import { keys } from '../../base/store/keys.js';
@@ -33,13 +33,11 @@ export interface SecretsDeps {
 
 /** Names of the secrets that a spec uses, without duplicates. */
 export function secretsOf(spec: Spec): readonly string[] {
-  const params = Object.values(spec.services).map(({ params, perSite, perNode, logs }) => [
-    params,
-    perSite,
-    perNode,
-    logs,
-  ]);
-  return [...new Set([...secretReferences([params, spec.offSite])].map(({ name }) => name))].sort();
+  const references = [
+    ...Object.values(spec.services).flatMap(serviceSecrets),
+    ...secretReferences(spec.offSite),
+  ];
+  return [...new Set(references.map(({ name }) => name))].sort();
 }
 
 /**
