@@ -5,6 +5,7 @@ import { sha256, type UploadView } from '@shoal/common';
 import { needs } from '@shoal/common/testing/needs';
 import { until } from '@shoal/common/testing/until';
 import { startControllers } from '@shoal/controller/testing/controllers';
+import { countedCluster } from '@shoal/controller/testing/fake-cluster';
 import { test } from 'tap';
 import { Agents } from '../agents.js';
 import { ended, prepareDemo, run, shoal, startDemo, temporaryDirectory } from '../demo.js';
@@ -35,6 +36,40 @@ test('a node gets an upload from the next leader', { skip: needs('nginx', 'etcd'
   t.has(await atSecond('apply', 'cluster.yaml'), { code: 0 });
   t.ok((await (await fetch(`http://${network}.11:8080/`)).text()) === content);
   t.has(await atSecond('service', 'rm', 'site', '--yes'), { code: 0 });
+});
+
+test('a deploy is planned once, unless the spec changes during its upload', async (t) => {
+  const cwd = await temporaryDirectory(t);
+  const { controller, settled } = await countedCluster(t, { n1: 'default' });
+  const { planner, uploads } = controller.parts;
+  const command = (...words: string[]) => shoal(cwd, '--credentials', controller.credentialsFile, ...words);
+  await mkdir(join(cwd, 'dist'));
+  await writeFile(join(cwd, 'cluster.yaml'), specWith('').replace('demo', 'shoal'));
+  const plans = t.capture(planner, 'plan', planner.plan);
+  let [builds, changesSpec] = [0, false];
+  const add = uploads.add.bind(uploads);
+  t.capture(uploads, 'add', async (...input: Parameters<typeof add>) => {
+    if (changesSpec) {
+      const { stdout } = await command(
+        'service',
+        'set',
+        'site',
+        `listenPort=${9000 + builds}`,
+        '--detach',
+        '--json',
+      );
+      await settled(JSON.parse(stdout).revision);
+    }
+    return add(...input);
+  });
+  const plansOfDeploy = async (...flags: string[]) => {
+    await writeFile(join(cwd, 'dist/index.html'), String(++builds));
+    t.has(await command('deploy', 'site', 'dist', ...flags), { code: 0 });
+    return plans().length;
+  };
+  t.same([await plansOfDeploy('--spec', 'cluster.yaml'), await plansOfDeploy()], [1, 1]);
+  changesSpec = true;
+  t.same([await plansOfDeploy(), await plansOfDeploy('--spec', 'cluster.yaml')], [2, 2]);
 });
 
 test('a site is deployed from a folder', { skip: needs('nginx') }, async (t) => {

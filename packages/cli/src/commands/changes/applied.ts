@@ -1,6 +1,7 @@
 import type { ApplyResult } from '@shoal/common';
 import type { ControllerClient } from '../../client/client.js';
 import type { CommandContext } from '../../terminal/context.js';
+import type { Deploy } from '../../terminal/output/brief-rollout.js';
 import { placementText } from '../../terminal/output/planned-placement.js';
 import { warningText } from '../../terminal/output/text.js';
 import { followRollout } from '../fleet/follow-rollout.js';
@@ -10,10 +11,6 @@ interface FollowFlags {
   readonly wait?: boolean;
   /** In ms. */
   readonly timeout?: number;
-  /** The service of `shoal deploy`. */
-  readonly deployed?: string;
-  /** Its `--spec`. */
-  readonly spec?: string;
 }
 
 /**
@@ -25,7 +22,8 @@ export async function followApplied(
   context: CommandContext,
   client: ControllerClient,
   applied: ApplyResult,
-  { detach = false, wait, timeout, deployed, spec }: FollowFlags,
+  { detach = false, wait, timeout }: FollowFlags,
+  deploy?: Deploy,
 ): Promise<void> {
   for (const warning of context.json ? [] : (applied.warnings ?? [])) {
     context.note(warningText(warning, context.paint));
@@ -54,7 +52,7 @@ export async function followApplied(
   await followRollout(context, client, applied.revision, {
     wait,
     timeoutMs: timeout,
-    deploy: deployed === undefined ? undefined : { service: deployed, withSpec: spec !== undefined },
+    deploy,
     isBrief: !context.verbose && !context.json,
   });
 }

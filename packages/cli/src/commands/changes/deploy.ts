@@ -21,7 +21,7 @@ async function checkGit(context: CommandContext, service: string, flags: DeployF
   await context.withClient((client) => refuseIfFollowingGit(client, 'a deploy', hint));
 }
 
-async function deploy(
+async function deployRelease(
   context: CommandContext,
   service: string,
   path: string,
@@ -33,23 +33,21 @@ async function deploy(
   await withRelease(context, { ...flags, service, path }, async (release) => {
     const reference = `${release.name}@sha256:${release.sha256}`;
     const uploads = { [service]: reference };
-    const options = { reason: `deploys ${shortUpload(reference)}`, ...flags, deployed: service };
+    const options = { reason: `deploys ${shortUpload(reference)}`, ...flags };
+    const deploy = { service, withSpec: flags.spec !== undefined };
     const current = () => context.withClient((client) => client.call('spec.edit', { edits: [] }));
     const run = async (input: OperationInput<'spec.preview'>, located?: LocateWarnings): Promise<void> => {
       if (flags.plan) return showPlan(context, { ...input, uploads, onNodes: false }, {}, located);
       // A mistake in the spec shows before a long upload.
       const planned = await context.withClient((client) => client.call('spec.plan', { ...input, uploads }));
       await upload(context, release);
-      if (flags.spec !== undefined) return applySpec(context, { ...input, uploads }, options, located);
       // Others may have changed the spec during the upload.
       const { spec, warnings, ...base } = await current();
+      const isPlanned = base.basedOn === planned.basedOn && (deploy.withSpec || base.editOf === input.editOf);
+      const details = { located, deploy, ...(isPlanned && { planned }) };
+      if (deploy.withSpec) return applySpec(context, { ...input, uploads }, options, details);
       for (const warning of warnings) context.progress((paint) => `${warningText(warning, paint)}\n`);
-      const isSame = base.basedOn === planned.basedOn && base.editOf === input.editOf;
-      await applySpec(
-        context,
-        { spec, uploads, ...baseOf(base) },
-        { ...options, ...(isSame && { planned }) },
-      );
+      await applySpec(context, { spec, uploads, ...baseOf(base) }, options, details);
     };
     if (flags.spec !== undefined) return withSpec(context, flags.spec, flags.env, run);
     const { spec, editOf } = await current();
@@ -72,5 +70,5 @@ export function addDeployCommand(program: Command): void {
       '--pause-git',
       'Deploy even though the cluster follows a Git branch. New commits then wait until you run "shoal git resume"',
     );
-  withApplyOptions(command).action(action(deploy));
+  withApplyOptions(command).action(action(deployRelease));
 }

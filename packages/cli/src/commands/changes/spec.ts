@@ -4,6 +4,7 @@ import type { ControllerClient } from '../../client/client.js';
 import { type LocateWarnings, withSpec } from '../../tasks/blueprint/with-spec.js';
 import { action, type CommandContext } from '../../terminal/context.js';
 import { positiveInteger } from '../../terminal/output/arguments.js';
+import type { Deploy } from '../../terminal/output/brief-rollout.js';
 import { planText, wouldChange } from '../../terminal/output/plan.js';
 import { planMarkdown } from '../../terminal/output/plan-markdown.js';
 import { strategyOption } from '../../terminal/output/strategy.js';
@@ -83,16 +84,23 @@ export interface ApplyFlags {
   readonly allowReverts?: boolean;
   readonly detach?: boolean;
   readonly wait?: boolean;
-  /** Set by `shoal deploy`: its service. */
-  readonly deployed?: string;
-  /** Set by `shoal deploy`: the plan from before its upload, if that still holds. */
-  readonly planned?: Plan;
   readonly accept?: readonly string[];
   readonly strategy?: RolloutStrategy;
 }
 
+/** What a command knows about its change, apart from the flags. */
+interface ApplyDetails {
+  readonly located?: LocateWarnings | undefined;
+  /** Only for `shoal deploy`. */
+  readonly deploy?: Deploy;
+  /** The plan, if the command already has one that still holds. */
+  readonly planned?: Plan | undefined;
+}
+
 function apply(context: CommandContext, path: string, flags: ApplyFlags): Promise<void> {
-  return withSpec(context, path, flags.env, (input, located) => applySpec(context, input, flags, located));
+  return withSpec(context, path, flags.env, (input, located) =>
+    applySpec(context, input, flags, { located }),
+  );
 }
 
 /** Reviews and commits a spec, and follows its rollout. */
@@ -100,7 +108,7 @@ export function applySpec(
   context: CommandContext,
   input: OperationInput<'spec.preview'>,
   flags: ApplyFlags,
-  located: LocateWarnings = (answer) => answer,
+  { located = (answer) => answer, deploy, planned }: ApplyDetails,
 ): Promise<void> {
   const options = {
     ...(flags.reason === undefined ? {} : { reason: flags.reason }),
@@ -110,18 +118,12 @@ export function applySpec(
     ...(flags.accept === undefined ? {} : { accept: flags.accept }),
   };
   return context.withClient(async (client) => {
-    const change = await reviewChange(
-      context,
-      client,
-      { ...input, ...options },
-      flags.yes === true,
-      flags.planned,
-    );
+    const change = await reviewChange(context, client, { ...input, ...options }, flags.yes === true, planned);
     const applied = await applyOnce(context, client, change);
     // After an apply that gave up on the tunnel, its repetition must not report success either.
     if (!applied.changed && !flags.detach) await awaitEncryption(context, client, undefined, flags.timeout);
-    if (!applied.changed && !flags.detach && flags.deployed === undefined) await repairReportedDrift(context);
-    await followApplied(context, client, located(applied), flags);
+    if (!applied.changed && !flags.detach && deploy === undefined) await repairReportedDrift(context);
+    await followApplied(context, client, located(applied), flags, deploy);
   });
 }
 
