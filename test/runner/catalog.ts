@@ -64,7 +64,7 @@ export const groups: ReadonlyMap<string, readonly string[]> = new Map([
     [
       ...['subjects/teams/', 'subjects/engine/', 'converge/drift.', 'changes/service-releases.'],
       ...['sim/teams-histories.', 'attempt/engine-histories.', 'apps/apps-stop.', 'upkeep/beside-rollouts.'],
-      ...['changes/large-specs.', 'layers/layers.', 'browser/console-timeouts.'],
+      ...['changes/large-specs.', 'changes/queued-changes.', 'layers/layers.', 'browser/console-timeouts.'],
     ],
   ],
   [

@@ -1,90 +1,15 @@
-import { type ApplyResult, blueprintFilesOf, nodesDone, type OperationInput, sha256 } from '@shoal/common';
+import { blueprintFilesOf, nodesDone } from '@shoal/common';
 import { until } from '@shoal/common/testing/until';
 import { type Test, t } from 'tap';
 import type { Actor } from '../base/callers/actor.js';
 import { getJson, putJson } from '../base/store/json.js';
 import { keys } from '../base/store/keys.js';
-import { admin, agents, apply, blueprint, ended, fixture, start } from '../controller.test.support.js';
-import { longestQueue } from '../fleet/rollout/overlap.js';
+import { admin, apply, blueprint, ended } from '../controller.test.support.js';
 import { tasksIn } from '../fleet/tasks/rollout-tasks.js';
 import { begunRun } from '../fleet/tasks/run-record.js';
 import { completeRevisions } from '../recovery/migrations/revisions.js';
 import { completeRollouts } from '../recovery/migrations/rollouts.js';
-import type { FakeAgent } from '../serve/link/fake-agent.test.support.js';
-
-const owner = (service: string): Actor => ({
-  ...admin,
-  name: service,
-  role: 'operator',
-  scope: { services: [service] },
-});
-const site = (nodes: string[], listenPort: number) => ({ blueprint: 'nginx', nodes, params: { listenPort } });
-const web = (body: unknown, name = 'web') => ({ blueprint: name, nodes: ['n1'], params: { body } });
-const sites = { shop: site(['n1', 'n2'], 81), blog: site(['n2', 'n3'], 82) };
-const file = 'cluster.yaml';
-
-async function cluster(t: Test, services?: object) {
-  const controller = await start(t, fixture(t, ['web', 'db']));
-  const nodes = (await agents(t, controller, ['n1', 'n2', 'n3'])) as [FakeAgent, FakeAgent, FakeAgent];
-  const { uploads, serviceReleases, specChanges, rollouts, manifests } = controller.parts;
-  const done = async (change: Promise<ApplyResult> | ApplyResult) => {
-    const { revision } = await change;
-    await ended(controller, revision);
-    return rollouts.get(revision);
-  };
-  const begin = (all: object) =>
-    done(
-      apply(
-        controller,
-        JSON.stringify({ cluster: 'shoal', rollout: { gate: { observe: '0s' } }, services: all }),
-      ),
-    );
-  const upload = async (service: string, name: string) => {
-    const one = { service, sha256: sha256(name), bytes: name.length };
-    await uploads.write({ ...one, data: btoa(name) }, admin);
-    return (await uploads.add({ ...one, name: `${name}.tgz` }, admin, new AbortController().signal))
-      .reference;
-  };
-  const deploy = async (
-    service: string,
-    name: string,
-    more: Partial<OperationInput<'release.deploy'>> = {},
-    actor = owner(service),
-  ) => serviceReleases.deploy({ service, upload: await upload(service, name), ...more }, actor);
-  /** What a form sends. */
-  const form = async (path: string, value: unknown) => {
-    const edits = [{ op: 'set', path: ['services', ...path.split('.')], value }] as const;
-    const { spec, editOf = 0 } = await specChanges.edit({ edits }, admin);
-    return { spec, editOf, file, reason: '', onNodes: false };
-  };
-  const set = async (path: string, value: unknown) => specChanges.apply(await form(path, value), admin);
-  /** The name of the upload that each of the service's nodes was last offered. */
-  const running = (service: string) =>
-    nodes
-      .flatMap(({ offers }) => offers.at(-1)?.services.find(({ name }) => name === service) ?? [])
-      .map(({ params }) => String(params['upload']).split('.')[0]);
-  const waiting = async (change: Promise<ApplyResult>) => {
-    const { revision } = await change;
-    await until('the canary waits', () => rollouts.find(revision)?.status === 'awaiting-promotion');
-    return revision;
-  };
-  const wanted = () => manifests.content(rollouts.versions.wanted);
-  if (services) await begin(services);
-  return {
-    ...controller.parts,
-    controller,
-    nodes,
-    begin,
-    done,
-    upload,
-    deploy,
-    form,
-    set,
-    running,
-    waiting,
-    wanted,
-  };
-}
+import { cluster, file, owner, site, sites, web } from './service-releases.test.support.js';
 
 t.test('ten pipelines plan and deploy at once, each only its own service', async (t) => {
   const names = Array.from({ length: 10 }, (_, index) => `app${index}`);
@@ -361,34 +286,6 @@ t.test('a rollout counts only the nodes that it changes, also if it runs alone',
   t.same([rollout.nodes.map(({ node }) => node), nodesDone(rollout)], [['n1', 'n2'], '1 of 2']);
 });
 
-t.test("the cluster's settings are queued, undone and corrected like a service", async (t) => {
-  const c = await cluster(t, sites);
-  const edit = async (...edits: OperationInput<'spec.edit'>['edits']) => {
-    const { spec, editOf = 0 } = await c.specChanges.edit({ edits }, admin);
-    return c.specChanges.apply({ spec, editOf, file, reason: '', strategy: 'canary' }, admin);
-  };
-  const hostsFile = { op: 'set', path: ['hostsFile'], value: true } as const;
-  await c.waiting(
-    edit(hostsFile, { op: 'set', path: ['services', 'shop', 'params', 'listenPort'], value: 91 }),
-  );
-  t.has(await c.rollouts.get(2), { services: ['shop'], settings: true });
-  t.has(await c.done(c.deploy('blog', 'b1')), { status: 'succeeded', settings: undefined });
-  t.equal(c.rollouts.versions.goodContent?.spec.hostsFile, undefined, "they haven't succeeded with it");
-  const queued = await edit({ ...hostsFile, value: false });
-  t.match(await c.rollouts.get(queued.revision), { message: /both change the cluster's settings/ });
-  for (const revision of [4, 2]) {
-    await c.driver.request({ what: 'abort', revision }, admin);
-    await ended(c.controller, revision);
-  }
-  await until('the corrected spec', async () => (await c.wanted()).spec.hostsFile === undefined);
-  t.has((await c.wanted()).spec.services, { shop: sites.shop });
-
-  const { revision } = await c.done(edit(hostsFile));
-  await c.done(c.deploy('blog', 'b2'));
-  await c.done(c.specChanges.restore({ revision: revision - 1, settings: true }, admin));
-  t.same([(await c.wanted()).spec.hostsFile, c.running('blog')], [undefined, ['b2', 'b2']]);
-});
-
 t.test('the history includes revisions of earlier versions, and is searched in pages', async (t) => {
   const c = await cluster(t, sites);
   await c.done(c.deploy('shop', 's1'));
@@ -423,40 +320,6 @@ t.test('the history includes revisions of earlier versions, and is searched in p
   });
   t.same(await list(), { releases: [], next: 505 });
   t.equal((await list({ before: 505 })).releases.length, 3);
-});
-
-t.test('a hundred changes wait for a canary, the next is refused, and all of them end', async (t) => {
-  const names = Array.from({ length: longestQueue + 1 }, (_, index) => `app${index}`);
-  const all = (body: string) =>
-    Object.fromEntries(names.map((name) => [name, { ...web(body), nodes: ['n1', 'n2'] }]));
-  const c = await cluster(t, all('a'));
-  const spec = JSON.stringify({ cluster: 'shoal', rollout: { gate: { observe: '0s' } }, services: all('b') });
-  const canary = await c.waiting(c.specChanges.apply({ spec, file, reason: '', strategy: 'canary' }, admin));
-  const queued: number[] = [];
-  for (const name of names.slice(1)) {
-    const { revision } = await c.set(`${name}.params.body`, 'z');
-    queued.push(revision);
-  }
-  await t.rejects(c.set('app0.params.body', 'z'), /100 changes are already waiting/);
-  t.equal(c.rollouts.versions.wanted, queued.at(-1), 'the refused change is no revision');
-  await c.driver.request({ what: 'abort', revision: canary }, admin, async () => {});
-  for (const revision of queued) t.match(await c.done({ revision, changed: true }), { status: 'succeeded' });
-});
-
-t.test('a release waits until the rollback of its service has ended', async (t) => {
-  const c = await cluster(t, sites);
-  const [first] = c.nodes;
-  const aborted = await c.waiting(c.deploy('shop', 's1', { strategy: 'canary' }));
-  first.behavior = 'hold';
-  await c.driver.request({ what: 'abort', revision: aborted }, admin, async () => {});
-  const hash = await until('the rollback', () => first.report.convergingHash);
-  const next = await c.deploy('shop', 's2');
-  t.match(await c.rollouts.get(next.revision), { queued: { behind: [aborted] } });
-  first.behavior = 'converge';
-  first.finish(hash, 1);
-  t.has(await c.done(next), { status: 'succeeded' });
-  t.has(await c.rollouts.get(aborted), { status: 'aborted', undone: true });
-  t.same(c.running('shop'), ['s2', 's2']);
 });
 
 t.test('an undo removes a canary that a failed release has replaced', async (t) => {
