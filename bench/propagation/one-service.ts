@@ -6,9 +6,11 @@ import { join as joinNodes } from './measure-shoal.js';
 import { ControllerProcess } from './shoal.js';
 import { Workers, workerCount } from './workers.js';
 
+const { longestQueue } = (await import(
+  import.meta.resolve('../../../packages/controller/dist/fleet/rollout/overlap.js')
+)) as typeof import('../../packages/controller/src/fleet/rollout/overlap.js');
+
 const nodes = 20;
-/** The controller refuses further changes. */
-const longestQueue = 100;
 /** Changes that aren't counted, because they still compile the controller's code. */
 const warmUps = 5;
 /** How much a change beside many services may cost, compared with one beside few. */
