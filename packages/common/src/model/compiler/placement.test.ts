@@ -1,5 +1,5 @@
 import t from 'tap';
-import { placementOf } from './placement.js';
+import { orderedServicesOn, placementOf } from './placement.js';
 
 t.test('nodes have the same placement when their manifests have the same content', (t) => {
   const services = {
@@ -13,4 +13,16 @@ t.test('nodes have the same placement when their manifests have the same content
   t.equal(new Set([...all, placement('n2', 'berlin'), placement('n1', 'paris')]).size, 5);
   t.not(placement('n4', 'rome'), placement('n3', 'rome'), 'a service names it');
   t.end();
+});
+
+t.test("a node's services keep the spec's order, but follow what they need, also by way of other nodes", async (t) => {
+  const services = {
+    lb: { blueprint: 'web', nodes: 'all', needs: ['api'] },
+    web: { blueprint: 'web', nodes: ['n1', 'n1'] },
+    api: { blueprint: 'web', nodes: ['n2'], needs: ['db'] },
+    logs: { blueprint: 'web', nodes: { site: 'rome' } },
+    db: { blueprint: 'web', nodes: ['n1'] },
+  } as const;
+  t.strictSame(orderedServicesOn({ services }, { name: 'n1', site: 'rome' }), ['db', 'lb', 'web', 'logs']);
+  t.strictSame(orderedServicesOn({ services }, { name: 'n3', site: 'oslo' }), ['lb']);
 });
