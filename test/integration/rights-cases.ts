@@ -258,6 +258,7 @@ export const cases: Readonly<Record<string, Case>> = {
   ),
   'api-token.create': { input: { name: 'new', role: 'viewer' }, fails: /exists/ },
   'api-token.rotate': { input: { name: 'new' } },
+  'api-token.resume': { input: { name: 'new' } },
   'api-token.revoke': failing(/^api-token-/, { name: 'new' }),
   'git.get': plain,
   ...each('git.follow git.scan', failing(/git-source-invalid/, { url: 'not an address' })),

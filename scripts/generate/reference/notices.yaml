@@ -690,13 +690,15 @@ Logins and the audit log:
     remedy: *rotate
     rules: [ShoalApiTokenExpiring]
   api-token-orphaned:
-    shows: ["The API token … was issued by …, who is no longer an administrator"]
-    means: The token is still valid, and a former admin may have a copy of it.
-    remedy: *rotate
+    shows: ["The API token … is suspended, because … is no longer an admin"]
+    means: The admin who issued the token was removed, demoted or disabled, and may have a copy. Requests with it are refused.
+    remedy: >-
+      Run `shoal api-token rotate NAME`, and give the new token to the program that uses it. If you trust that person with
+      the old value, run `shoal api-token resume NAME`. If nothing uses it, run `shoal api-token revoke NAME`.
   api-tokens-restored:
-    shows: [API tokens were restored from a backup]
-    means: Tokens that you revoked or rotated after the backup was made are valid again. The notice stays for a week.
-    remedy: Review `shoal api-token ls`, and revoke or rotate those tokens again.
+    shows: [API tokens from a backup are suspended]
+    means: A backup doesn't show which tokens were revoked or rotated later. Requests with any of its tokens are refused.
+    remedy: Review `shoal api-token ls`. Revoke or rotate those tokens again, and run `shoal api-token resume NAME` for the others.
   console-certificate-unusable:
     shows: ["The console uses …, because …"]
     means: The controller can't load `http.certificateFile` or `http.keyFile`, and uses another certificate meanwhile.

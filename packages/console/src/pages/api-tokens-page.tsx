@@ -7,7 +7,12 @@ import { useQuery } from '../data/lib/use-query.js';
 import { clock } from '../data/state/clock.js';
 import type { PageProps } from '../data/state/session.js';
 import { useStore } from '../data/state/store.js';
-import { CreateApiToken, RevokeApiToken, RotateApiToken } from '../people/api-tokens/dialogs.js';
+import {
+  CreateApiToken,
+  ResumeApiToken,
+  RevokeApiToken,
+  RotateApiToken,
+} from '../people/api-tokens/dialogs.js';
 import { Page } from '../ui/page.js';
 import { QueryResult } from '../ui/query-result.js';
 import { RowButton } from '../ui/row-button.js';
@@ -15,9 +20,10 @@ import { WordBadge } from '../ui/status.js';
 import { type Column, Table } from '../ui/table.js';
 import { Time } from '../ui/text.js';
 
-type Open = { readonly action: 'Create' } | { readonly action: 'Rotate' | 'Revoke'; readonly name: string };
+type Open =
+  { readonly action: 'Create' } | { readonly action: 'Resume' | 'Rotate' | 'Revoke'; readonly name: string };
 
-/** Lists, creates, rotates and revokes API tokens. */
+/** Lists, creates, rotates, resumes and revokes API tokens. */
 export function ApiTokensPage(_: PageProps): JSX.Element {
   const tick = useStore(clock, (now) => Math.floor(now / 30_000));
   const query = useQuery((signal) => call('api-token.list', {}, signal), [tick]);
@@ -42,6 +48,7 @@ export function ApiTokensPage(_: PageProps): JSX.Element {
         {({ tokens }) => <ApiTokens tokens={tokens} onOpen={setOpen} />}
       </QueryResult>
       {open?.action === 'Create' && <CreateApiToken onClose={close} />}
+      {open?.action === 'Resume' && <ResumeApiToken name={open.name} onClose={close} />}
       {open?.action === 'Rotate' && <RotateApiToken name={open.name} onClose={close} />}
       {open?.action === 'Revoke' && <RevokeApiToken name={open.name} onClose={close} />}
     </Page>
@@ -97,10 +104,12 @@ function ApiTokens({ tokens, onOpen }: ApiTokensProps): JSX.Element {
       </p>
     );
   }
-  const buttons = ({ name }: ApiTokenView) =>
-    (['Rotate', 'Revoke'] as const).map((action) => (
-      <RowButton key={action} label={action} subject={name} onClick={() => onOpen({ action, name })} />
-    ));
+  const buttons = ({ name, state }: ApiTokenView) =>
+    (['Resume', 'Rotate', 'Revoke'] as const)
+      .filter((action) => action !== 'Resume' || state === 'suspended')
+      .map((action) => (
+        <RowButton key={action} label={action} subject={name} onClick={() => onOpen({ action, name })} />
+      ));
   return (
     <Table
       caption="API tokens"

@@ -203,6 +203,7 @@ const serviceTones: Readonly<Record<string, readonly [Tone, IconName]>> = {
   used: ['quiet', 'check'],
   expiring: ['warn', 'behind'],
   expired: ['quiet', 'behind'],
+  suspended: ['warn', 'minus'],
   revoked: ['quiet', 'cross'],
   'in use': ['good', 'check'],
   unused: ['quiet', 'minus'],

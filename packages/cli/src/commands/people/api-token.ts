@@ -37,7 +37,7 @@ function showOnce(context: CommandContext, issued: NewApiTokenView, more: string
   context.note(more);
 }
 
-/** `shoal api-token create|ls|rotate|revoke`. */
+/** `shoal api-token create|ls|rotate|resume|revoke`. */
 export function addApiTokenCommands(program: Command): void {
   const group = program
     .command('api-token')
@@ -76,6 +76,16 @@ export function addApiTokenCommands(program: Command): void {
           client.call('api-token.rotate', { name, ...flags }),
         );
         showOnce(context, issued, graceText(issued).trim() || 'The old value no longer works.');
+      }),
+    );
+  group
+    .command('resume')
+    .argument('<name>', 'The name of the token, from "shoal api-token ls"')
+    .description('Let a suspended API token work again, with the same value')
+    .action(
+      action(async (context, name: string) => {
+        const resumed = await context.withClient((client) => client.call('api-token.resume', { name }));
+        context.show(resumed, ({ state }) => `${name} is ${state}\n`);
       }),
     );
   group

@@ -59,6 +59,19 @@ async function warnAboutScope(
   }
 }
 
+/** Names the API tokens that a change of a user has suspended. */
+async function noteSuspended(context: CommandContext, { name }: UserView): Promise<void> {
+  // The change is done, and callers who have just given up their own role can't ask.
+  const listing = await context
+    .withClient((client) => client.call('api-token.list', {}))
+    .catch(() => undefined);
+  for (const token of listing?.tokens.filter((one) => one.state === 'suspended' && one.issuedBy === name) ??
+    [])
+    context.note(
+      `Their API token ${token.name} is suspended. If it is needed: shoal api-token rotate ${token.name}`,
+    );
+}
+
 async function list(context: CommandContext): Promise<void> {
   context.show((await context.withClient((client) => client.call('user.list', {}))).users, userTable);
 }
@@ -92,6 +105,7 @@ async function setRole(
     });
   });
   context.show(user, () => `${user.name} is now ${user.role} (${scopeText(user.scope)})\n`);
+  await noteSuspended(context, user);
 }
 
 async function resetPassword(context: CommandContext, name: string, { ttl }: { ttl: string }): Promise<void> {
@@ -106,19 +120,22 @@ async function resetPassword(context: CommandContext, name: string, { ttl }: { t
 async function disable(context: CommandContext, name: string): Promise<void> {
   const user = await context.withClient((client) => client.call('user.disable', { name }));
   context.show(user, () => `disabled ${user.name} and ended their sessions\n`);
+  await noteSuspended(context, user);
 }
 
 async function enable(context: CommandContext, name: string): Promise<void> {
   const user = await context.withClient((client) => client.call('user.enable', { name }));
   context.show(user, () => `enabled ${user.name}\n`);
+  await noteSuspended(context, user);
   if (user.state === 'link-expired')
     context.note('They have no password. To create a link: shoal user reset-password NAME');
 }
 
 async function remove(context: CommandContext, name: string, { yes }: { yes?: boolean }): Promise<void> {
-  if (!yes) await confirm(`Remove the user ${name} and end their sessions?`);
+  if (!yes) await confirm(`Remove the user ${name}, end their sessions, and suspend their API tokens?`);
   const user = await context.withClient((client) => client.call('user.remove', { name }));
   context.show(user, () => `removed ${user.name}\n`);
+  await noteSuspended(context, user);
   if (user.provider !== null)
     context.note('They can log in again as long as the single sign-on provider gives them a role.');
 }

@@ -44,7 +44,8 @@ function restoredText({ replaced, configuration, running, files }: RestoreResult
     ...(files?.images
       ? [`Add each image in ${files.images}/names.txt again, with: shoal image add FILE --name NAME`]
       : []),
-    'Users, passwords and tokens are as in the backup. If you changed or removed any since, do it again.',
+    'Users, passwords and join tokens are as in the backup. If you changed or removed any since, do it again.',
+    "API tokens are suspended. For each one that you haven't revoked since, run: shoal api-token resume NAME",
     'If you revoked admin-credentials.json since, run again: shoal controller rotate-credentials',
     running
       ? 'The controller is running with the restored data. Check the nodes: shoal status'

@@ -84,6 +84,7 @@ const argumentKinds: Readonly<Record<string, readonly (NameKind | 'contexts' | '
   'system-update': ['nodes'],
   'api-token create': ['nothing'],
   'api-token rotate': ['api-tokens'],
+  'api-token resume': ['api-tokens'],
   'api-token revoke': ['api-tokens'],
   'gossip-key use': ['nothing'],
   'gossip-key remove': ['nothing'],

@@ -22,6 +22,7 @@ export async function checkCluster(client: ControllerClient): Promise<UpgradeSte
       client.call('service.list', {}),
       client.call('drift.list', {}),
     ]);
+  const { notices } = await client.call('status.get', {});
   const spec = newest ? await parseSpecAsync(newest.spec, `revision ${newest.number}`) : { services: {} };
   const definitions = new Map(Object.entries(spec.services));
   const builtin = blueprints
@@ -40,6 +41,9 @@ export async function checkCluster(client: ControllerClient): Promise<UpgradeSte
     hasPrivateAddresses: nodes.some(({ privateAddress }) => privateAddress !== ''),
     stopped: services.filter(({ members }) => members['stopped']).map(({ name }) => name),
     drifted: [...new Set(drifts.map(({ service }) => service))],
+    orphanedTokens: notices.flatMap(({ code, subject }) =>
+      code === 'api-token-orphaned' ? subject.name.replace(/^token:/, '') : [],
+    ),
     hasJoinToken: tokens.some((token) => token.state === 'active' && token.for === undefined),
     hasAlertReceivers: Array.isArray(receivers) && receivers.length > 0,
   });

@@ -23,6 +23,7 @@ function stepsOf(services: Record<string, Params>, more: Partial<ClusterFacts> =
     hasPrivateAddresses: false,
     hasJoinToken: false,
     hasAlertReceivers: false,
+    orphanedTokens: [],
     stopped: [],
     drifted: [],
     ...more,
@@ -125,4 +126,8 @@ t.test('an older controller is told which release to go through', (t) => {
   t.match(skippedRelease('0.3.0'), { stops: true, text: /runs version 0.3.0.* Upgrade to 0.4.0 first/ });
   t.equal(skippedRelease('0.4.0'), undefined);
   t.end();
+});
+
+t.test('the API tokens of former admins are named before they stop working', async (t) => {
+  t.same(stepsOf({}, { orphanedTokens: ['ci'] }), ['suspended-tokens: ']);
 });

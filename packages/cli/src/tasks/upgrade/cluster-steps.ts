@@ -1,6 +1,7 @@
 import {
   type BlueprintKind,
   compareVersions,
+  listed,
   previousRelease,
   releasedByName,
   type SaferDefault,
@@ -23,6 +24,8 @@ export interface ClusterFacts {
   /** A token is active with which nodes can join. */
   readonly hasJoinToken: boolean;
   readonly hasAlertReceivers: boolean;
+  /** The API tokens that a former admin has issued. */
+  readonly orphanedTokens: readonly string[];
   /** The services that an operator has stopped on a node. */
   readonly stopped: readonly string[];
   /** The services that were changed by hand on a node. */
@@ -90,6 +93,11 @@ const moreAlerts: UpgradeStep = {
   stops: false,
 };
 
+function suspendedTokens({ orphanedTokens }: ClusterFacts): UpgradeStep[] {
+  const text = `The API tokens of former admins will stop working: ${listed(orphanedTokens, 10)}. Give each a new value first: shoal api-token rotate NAME`;
+  return orphanedTokens.length === 0 ? [] : [{ name: 'suspended-tokens', services: [], text, stops: false }];
+}
+
 function stoppedServices({ stopped }: ClusterFacts): UpgradeStep[] {
   const text =
     'A deploy or apply that only reaches stopped instances now exits with 5. Its release is still installed';
@@ -112,6 +120,7 @@ export function clusterSteps(facts: ClusterFacts): UpgradeStep[] {
     ...defaults,
     ...(facts.hasJoinToken ? [newHosts] : []),
     ...(facts.hasAlertReceivers ? [moreAlerts] : []),
+    ...suspendedTokens(facts),
     ...stoppedServices(facts),
     ...driftedServices(facts),
     ...updateSteps(facts.builtin),

@@ -212,6 +212,7 @@ shoal session end --others # End all of your other sessions
 shoal api-token create deploy --role operator --ttl 30d
 shoal api-token ls
 shoal api-token rotate deploy --grace 1h
+shoal api-token resume deploy
 shoal api-token revoke deploy
 shoal console reset
 

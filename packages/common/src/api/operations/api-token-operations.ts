@@ -24,7 +24,7 @@ export interface ApiTokenOperations {
     output: NewApiTokenView;
   };
   'api-token.list': { input: NoInput; output: { tokens: readonly ApiTokenView[] } };
-  /** Name and rights stay the same. This also renews an expired token. */
+  /** Name and rights stay the same. This also renews an expired or suspended token. */
   'api-token.rotate': {
     input: {
       name: ApiTokenName;
@@ -35,5 +35,7 @@ export interface ApiTokenOperations {
     };
     output: NewApiTokenView;
   };
+  /** If its admin has left, the caller takes their place. Nothing changes for a token that isn't suspended. */
+  'api-token.resume': { input: { name: ApiTokenName }; output: ApiTokenView };
   'api-token.revoke': { input: { name: ApiTokenName }; output: { name: string } };
 }

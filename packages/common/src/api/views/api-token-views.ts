@@ -11,8 +11,8 @@ export interface ApiTokenUse {
 /** An API token without its value. It acts as `token:NAME`. */
 export interface ApiTokenView extends ProgramRights {
   readonly name: string;
-  /** `expiring`: it should be rotated soon. */
-  readonly state: 'active' | 'expiring' | 'expired';
+  /** `expiring`: it should be rotated soon. `suspended`: it is refused, because its admin has left or a backup was restored. */
+  readonly state: 'active' | 'expiring' | 'expired' | 'suspended';
   /** When it was created or last rotated. */
   readonly issuedAt: Timestamp;
   /** Who has seen its value. */

@@ -70,6 +70,17 @@ export function RotateApiToken({ name, onClose }: TokenDialogProps): JSX.Element
   );
 }
 
+/** Confirms that a suspended token works again. */
+export function ResumeApiToken({ name, onClose }: TokenDialogProps): JSX.Element {
+  const submit = () => call('api-token.resume', { name }).then(onClose);
+  return (
+    <FormDialog title={`Resume the API token ${name}?`} action="Resume" submit={submit} onClose={onClose}>
+      <p>It was suspended because its admin has left, or because a backup was restored.</p>
+      <p>Everyone who has its value gets access again. If you don’t trust all of them, rotate it instead.</p>
+    </FormDialog>
+  );
+}
+
 /** Confirms that a token is revoked. */
 export function RevokeApiToken({ name, onClose }: TokenDialogProps): JSX.Element {
   const remove = () => call('api-token.revoke', { name }).then(onClose);

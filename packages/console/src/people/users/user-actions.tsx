@@ -40,7 +40,8 @@ const actions = [
   {
     operation: 'user.disable',
     label: 'Disable',
-    effect: 'Their sessions end, and they can’t log in until an admin enables them.',
+    effect:
+      'Their sessions end, and they can’t log in until an admin enables them. Their API tokens are suspended.',
     isFor: ({ state }) => state !== 'disabled',
   },
   {
@@ -52,7 +53,7 @@ const actions = [
   {
     operation: 'user.remove',
     label: 'Remove',
-    effect: 'This can’t be undone. History and the audit log keep the name.',
+    effect: 'This can’t be undone. Their API tokens are suspended. History and the audit log keep the name.',
     isFor: () => true,
   },
 ] as const satisfies readonly UserAction[];

@@ -3,7 +3,8 @@ import { getJson, type Stored } from '../../base/store/json.js';
 import { keys } from '../../base/store/keys.js';
 import { isRestored } from '../../base/store/restored.js';
 import type { Store, Transaction } from '../../base/store/store.js';
-import { createUsers, type User, type UserReference, userLinkKey } from './users.js';
+import { suspensionOf } from './suspension.js';
+import { type AdminReference, createUsers, isStillAdmin, type User, userLinkKey } from './users.js';
 
 /** A one-time link as it is stored. */
 export interface Link {
@@ -12,7 +13,7 @@ export interface Link {
   /** ms since the epoch */
   readonly expiresAt?: number;
   /** The person who created it, and therefore knows it. */
-  readonly creator?: UserReference;
+  readonly creator?: AdminReference;
   /** The API token that created it, with the start of its value's hash. */
   readonly apiToken?: { readonly name: string; readonly id: string };
   /** The generation of the admin credentials that created it. */
@@ -20,7 +21,9 @@ export interface Link {
 }
 
 /** The part of a stored API token that identifies its values. */
-type TokenHashes = Partial<Record<'current' | 'previous', { readonly hash: string }>>;
+type TokenHashes = Partial<
+  Record<'current' | 'previous', { readonly hash: string; readonly owner?: AdminReference }>
+>;
 
 /** A link with which a user sets a password. A user has one at most. */
 export interface UserLink extends Link {
@@ -38,22 +41,21 @@ export async function creatorOf(store: Store, actor: Actor): Promise<Omit<Link, 
   if (credential?.kind === 'token')
     return { apiToken: { name: actor.name.replace(/^token:/, ''), id: credential.id } };
   if (credential?.kind !== 'session') return { adminGeneration: await adminGenerationOf(store) };
-  const { name, id } = await createUsers(store).require(actor.name);
-  return { creator: { name, id } };
+  const { name, id, adminTerm } = await createUsers(store).require(actor.name);
+  return { creator: { name, id, ...(adminTerm && { adminTerm }) } };
 }
 
-/** Whether a link hasn't expired, and its creator wasn't demoted, removed or revoked. */
+/** Whether a link hasn't expired, and its creator wasn't demoted, removed, revoked or suspended. */
 export async function isLinkValid(store: Store, link: Link, now: number): Promise<boolean> {
   const { expiresAt, creator, apiToken, adminGeneration } = link;
   if (expiresAt !== undefined && now >= expiresAt) return false;
   if (adminGeneration !== undefined) return adminGeneration >= (await adminGenerationOf(store));
   if (apiToken !== undefined) {
     const token = (await getJson<TokenHashes>(store, keys.apiToken(apiToken.name)))?.value;
-    return [token?.current, token?.previous].some((value) => value?.hash.startsWith(apiToken.id));
+    const used = [token?.current, token?.previous].find((value) => value?.hash.startsWith(apiToken.id));
+    return used !== undefined && (await suspensionOf(store, apiToken.name, used)) === undefined;
   }
-  if (creator === undefined) return true;
-  const user = await createUsers(store).get(creator.name);
-  return user?.role === 'admin' && user.id === creator.id && !user.disabled;
+  return creator === undefined || isStillAdmin(store, creator);
 }
 
 /** The valid link of a user. One from a backup isn't valid, because it may have been used since. */

@@ -39,6 +39,8 @@ export interface User extends Rights {
   readonly provider?: ProviderIdentity;
   readonly disabled?: boolean;
   readonly lastLoginAt?: number;
+  /** Rises whenever the user becomes an admin again, so that what they issued before stays invalid. Absent: never. */
+  readonly adminTerm?: number;
 }
 
 /** Selects a user. With an id, a later user of the same name doesn't match. */
@@ -46,6 +48,9 @@ export interface UserReference {
   readonly name: string;
   readonly id?: string;
 }
+
+/** An admin who has issued something, which only lasts as long as they stay one. */
+export interface AdminReference extends UserReference, Pick<User, 'adminTerm'> {}
 
 /** The users in the store. Names match by `nameKey`. `alongside` commits together with the change. */
 export interface Users {
@@ -91,9 +96,19 @@ function identityKey({ issuer, subject }: ProviderIdentity): string {
   return `${userIdentitiesPrefix}${hashOf(JSON.stringify([issuer, subject]))}`;
 }
 
+function isAdmin(user: User): boolean {
+  return user.role === 'admin' && user.disabled !== true;
+}
+
+/** Whether the user hasn't been removed, demoted or disabled since the reference was made. */
+export async function isStillAdmin(store: Store, { name, id, adminTerm }: AdminReference): Promise<boolean> {
+  const user = await createUsers(store).get(name);
+  return user !== undefined && isAdmin(user) && user.id === id && user.adminTerm === adminTerm;
+}
+
 /** Whether the user is an admin who can log in without a provider. */
 export function isLocalAdmin(user: User): boolean {
-  return user.role === 'admin' && user.disabled !== true && user.password !== undefined;
+  return isAdmin(user) && user.password !== undefined;
 }
 
 /** A user with another password, or with none. */
@@ -135,8 +150,10 @@ export function createUsers(store: Store): Users {
     update: (who, change, alongside) =>
       commitWithRetry(store, `User ${who.name}`, async () => {
         const present = await read(store, who);
-        const next = change(present.value);
-        if (next === undefined) return { result: present.value };
+        const changed = change(present.value);
+        if (changed === undefined) return { result: present.value };
+        const isPromoted = isAdmin(changed) && !isAdmin(present.value);
+        const next = isPromoted ? { ...changed, adminTerm: (changed.adminTerm ?? 0) + 1 } : changed;
         const compare = [...(await conditions(store, present, next)), ...(alongside?.compare ?? [])];
         const writes = [putJson(userKey(who.name), next), ...(alongside?.writes ?? [])];
         return { result: next, transaction: { compare, writes } };

@@ -3,9 +3,8 @@ import t from 'tap';
 import type { Actor } from '../../base/callers/actor.js';
 import { listJson, putJson } from '../../base/store/json.js';
 import { keys } from '../../base/store/keys.js';
-import { MemoryStore } from '../../base/store/memory-store.js';
 import type { AuditRecord } from '../../records/audit/audit.js';
-import type { User } from '../access/users.js';
+import { refusal, root, Team } from '../access/access.test.support.js';
 import { ApiTokens } from './api-tokens.js';
 import { tokenNotices } from './token-notices.js';
 
@@ -17,7 +16,10 @@ const cluster = { id: 'c'.repeat(20), authority: { fingerprint: 'f'.repeat(64) }
 const ci = { name: 'ci', role: 'operator', scope: { services: ['web'] } } as const;
 
 async function setUp() {
-  const store = new MemoryStore();
+  const team = new Team();
+  const { store, people } = team;
+  await team.logIn('ann', 'admin');
+  const bob = await team.logIn('bob', 'admin');
   const clock = { now: day };
   const records: AuditRecord[] = [];
   const audit = { record: async (record: AuditRecord) => String(records.push(record)) };
@@ -28,13 +30,8 @@ async function setUp() {
       () => 'ok',
       (error: ShoalError) => error.reason,
     );
-  const notices = async (issuer: Partial<User> | null = {}) => {
-    const user: User | null = issuer && { id: 'u', name: 'ann', role: 'admin', createdAt: 0, ...issuer };
-    return (await tokenNotices(store, { get: async () => user ?? undefined }, clock.now)).map(
-      ({ code }) => code,
-    );
-  };
-  return { store, clock, records, tokens, token, outcome, notices };
+  const notices = async () => (await tokenNotices(store, clock.now)).map(({ code }) => code);
+  return { team, people, bob, store, clock, records, tokens, token, outcome, notices };
 }
 
 t.test('a token acts with its rights until it expires, and its secret is not stored', async (t) => {
@@ -128,14 +125,73 @@ t.test('notices warn before and after the expiry, except for short-lived tokens'
   }
 });
 
-t.test('notices warn about a former administrator and a restore, until the token is rotated', async (t) => {
-  const { store, clock, tokens, notices } = await setUp();
-  for (const issuer of [null, { disabled: true }, { role: 'operator' }, { createdAt: 2 * day }] as const) {
-    t.same(await notices(issuer), ['api-token-orphaned'], JSON.stringify(issuer));
-  }
-  clock.now += day;
-  await store.transact({ writes: [putJson(keys.restored, { at: clock.now, backupAt: day + hour })] });
+const departures: Record<string, (team: Team) => Promise<unknown>> = {
+  removed: ({ people }) => people.remove('ann', root),
+  disabled: ({ people }) => people.disable('ann', root),
+  demoted: ({ people }) => people.setRole({ name: 'ann', role: 'operator' }, root),
+  'replaced by another ann': async (team) => {
+    await team.people.remove('ann', root);
+    await team.logIn('ann', 'admin');
+  },
+  'disabled, and enabled again': async ({ people }) => {
+    await people.disable('ann', root);
+    await people.enable('ann', root);
+  },
+};
+
+for (const [what, depart] of Object.entries(departures)) {
+  t.test(`a token is suspended when its admin is ${what}, and so are its invitations`, async (t) => {
+    const { team, people, bob, tokens, token, outcome, notices } = await setUp();
+    const invitation = await people.add({ name: 'eve', role: 'admin' }, await tokens.verify(token, from));
+    const others = [
+      await tokens.create({ ...ci, name: 'of-bob' }, bob),
+      await tokens.create({ ...ci, name: 'of-root' }, root),
+    ];
+    await depart(team);
+    t.equal(await outcome(token), 'api-token-suspended');
+    t.match(await tokens.list(), [{ state: 'suspended' }, { state: 'active' }, { state: 'active' }]);
+    t.same(await notices(), ['api-token-orphaned']);
+    for (const other of others) t.equal(await outcome(other.token), 'ok');
+    await t.rejects(team.accept(invitation), refusal('invitation-invalid'));
+    const rotated = await tokens.rotate({ name: 'ci' }, bob);
+    t.same([await outcome(token), await outcome(rotated.token)], ['api-token-revoked', 'ok']);
+    t.same(await notices(), []);
+  });
+}
+
+t.test("a rotation's old value ends with its admin, and the new one stays", async (t) => {
+  const { people, bob, tokens, token, outcome } = await setUp();
+  const rotated = await tokens.rotate({ name: 'ci' }, bob);
+  await people.remove('ann', root);
+  t.same([await outcome(token), await outcome(rotated.token)], ['api-token-suspended', 'ok']);
+  t.match(await tokens.list(), [{ state: 'active', previous: null }]);
+});
+
+t.test('an admin who resumes the token of a former one becomes its owner', async (t) => {
+  const { team, people, bob, tokens, token, outcome } = await setUp();
+  const program = await tokens.verify(token, from);
+  await people.remove('ann', root);
+  await t.rejects(tokens.resume('ci', program), refusal('api-token-needs-person'));
+  await t.rejects(tokens.resume('cj', bob), refusal('api-token-unknown'));
+  t.match(await tokens.resume('ci', bob), { state: 'active', issuedBy: 'ann' });
+  t.equal(await outcome(token), 'ok');
+  await team.logIn('cleo', 'admin');
+  await people.remove('bob', root);
+  t.equal(await outcome(token), 'api-token-suspended');
+});
+
+t.test('a restore suspends each token until it is resumed, and it keeps its owner', async (t) => {
+  const { people, store, clock, tokens, token, outcome, notices } = await setUp();
+  const rotated = await tokens.rotate({ name: 'ci', grace: '30d' }, ann);
+  await store.transact({ writes: [putJson(keys.restored, { at: clock.now, backupAt: day })] });
+  const later = await tokens.create({ ...ci, name: 'later' }, ann);
+  clock.now += 8 * day;
+  for (const text of [token, rotated.token]) t.equal(await outcome(text), 'api-token-suspended');
+  t.equal(await outcome(later.token), 'ok');
   t.same(await notices(), ['api-tokens-restored']);
-  await tokens.rotate({ name: 'ci' }, { ...ann, credential: { kind: 'certificate', id: '1' } });
-  t.same(await notices(null), []);
+  await tokens.resume('ci', root);
+  t.same([await outcome(token), await outcome(rotated.token)], ['api-token-revoked', 'ok']);
+  t.same(await notices(), []);
+  await people.remove('ann', root);
+  t.equal(await outcome(rotated.token), 'api-token-suspended');
 });

@@ -12,13 +12,22 @@ import {
 } from '@shoal/common';
 import type { Actor } from '../../base/callers/actor.js';
 import { ignoreUnwritable } from '../../base/store/ignore-unwritable.js';
-import { getJson, listJson, putJson, type Stored, updateJson } from '../../base/store/json.js';
+import {
+  commitWithRetry,
+  getJson,
+  listJson,
+  putJson,
+  type Stored,
+  updateJson,
+} from '../../base/store/json.js';
 import { keys } from '../../base/store/keys.js';
 import type { Store } from '../../base/store/store.js';
 import { type AuditLog, outcomeOf } from '../../records/audit/audit.js';
 import type { BlueprintLibrary } from '../../records/blueprints/blueprint-library.js';
+import { creatorOf } from '../access/links.js';
 import { checkProgramRights } from '../access/rights.js';
 import { hashOf, isSecretOf } from '../access/secrets.js';
+import { type Suspension, suspensionOf } from '../access/suspension.js';
 import { type TokenRecord, type TokenValue, tokenView } from './token-record.js';
 
 export interface ApiTokensDeps {
@@ -60,11 +69,12 @@ export class ApiTokens {
     });
   }
 
-  /** Only the last two values work, and the grace period never extends the old one's lifetime. */
+  /** Only the last two values work, and the grace period never extends the old one's lifetime. A suspended one has none. */
   async rotate(input: OperationInput<'api-token.rotate'>, actor: Actor): Promise<NewApiTokenView> {
     const { name, ttl, grace = '1h' } = input;
-    const graceMs = durationOf('grace', grace);
-    const { current: old } = await this.#require(name);
+    const askedMs = durationOf('grace', grace);
+    const { current: old } = (await this.#require(name)).value;
+    const graceMs = (await suspensionOf(this.#deps.store, name, old)) ? 0 : askedMs;
     const ttlMs = ttl === undefined ? old.expiresAt - old.issuedAt : durationOf('ttl', ttl);
     return this.#issue(name, ttlMs, actor, (current, present) => {
       if (present === undefined) throw unknownToken(name);
@@ -79,7 +89,24 @@ export class ApiTokens {
   /** Sorted by name. */
   async list(): Promise<ApiTokenView[]> {
     const { store, now } = this.#deps;
-    return (await listJson<TokenRecord>(store, keys.apiTokens)).map((record) => tokenView(record, now()));
+    const records = await listJson<TokenRecord>(store, keys.apiTokens);
+    return Promise.all(records.map((record) => tokenView(store, record, now())));
+  }
+
+  /** Ends a suspension, for the current value only. The actor becomes the owner if the token has lost its own. */
+  async resume(name: string, actor: Actor): Promise<ApiTokenView> {
+    const { store, now } = this.#deps;
+    const [key, heir] = [keys.apiToken(name), await this.#ownerFor(actor)];
+    const resumed = await commitWithRetry(store, `The API token ${name}`, async () => {
+      const { value: record, modRevision } = await this.#require(name);
+      const suspension = await suspensionOf(store, name, record.current);
+      if (suspension === undefined) return { result: record };
+      const { previous: _previous, ...lasting } = record;
+      const { owner: _owner, ...value } = record.current;
+      const result = suspension === 'orphaned' ? { ...lasting, current: { ...value, ...heir } } : lasting;
+      return { result, transaction: { compare: [{ key, modRevision }], writes: [putJson(key, result)] } };
+    });
+    return tokenView(store, resumed, now());
   }
 
   /** Deletes the token with both of its values. */
@@ -90,7 +117,7 @@ export class ApiTokens {
 
   /** Identifies the caller who sent this text. Records a refusal in the audit log, and throws `unauthenticated`. */
   async verify(text: string, from: Pick<Actor, 'door' | 'address'>): Promise<Actor> {
-    const { audit, now } = this.#deps;
+    const { store, audit, now } = this.#deps;
     let token: ApiToken | undefined;
     let actor: Actor | undefined;
     try {
@@ -105,6 +132,8 @@ export class ApiTokens {
         credential,
       };
       if (now() >= match.sent.expiresAt) throw expired(match);
+      const suspension = await suspensionOf(store, token.name, match.sent);
+      if (suspension !== undefined) throw suspended(match, suspension);
       await this.#touch(match, from.address ?? '');
       return actor;
     } catch (thrown) {
@@ -146,10 +175,20 @@ export class ApiTokens {
     await store.transact({ compare: [{ key, modRevision }], writes: [write] }).catch(ignoreUnwritable);
   }
 
-  async #require(name: string): Promise<TokenRecord> {
+  async #require(name: string): Promise<Stored<TokenRecord>> {
     const stored = await getJson<TokenRecord>(this.#deps.store, keys.apiToken(name));
     if (stored === undefined) throw unknownToken(name);
-    return stored.value;
+    return stored;
+  }
+
+  async #ownerFor(actor: Actor): Promise<Pick<TokenValue, 'owner'>> {
+    if (actor.credential?.kind === 'token')
+      throw new ShoalError(
+        'api-token-needs-person',
+        "An API token can't create, rotate or resume API tokens",
+      );
+    const { creator } = await creatorOf(this.#deps.store, actor);
+    return creator ? { owner: creator } : {};
   }
 
   async #issue(
@@ -159,23 +198,21 @@ export class ApiTokens {
     change: (value: TokenValue, present: TokenRecord | undefined) => TokenRecord,
   ): Promise<NewApiTokenView> {
     const { store, cluster, now } = this.#deps;
-    if (actor.credential?.kind === 'token') {
-      throw new ShoalError('api-token-needs-person', "An API token can't create or rotate API tokens");
-    }
+    const owned = await this.#ownerFor(actor);
     const secret = randomBytes(32).toString('hex');
     const issuedAt = now();
     const value: TokenValue = {
       hash: hashOf(secret),
       issuedAt,
       issuedBy: actor.name,
-      issuedByUser: actor.credential?.kind === 'session',
+      ...owned,
       expiresAt: issuedAt + ttlMs,
       lastUse: null,
     };
     const record = await updateJson<TokenRecord>(store, keys.apiToken(name), (old) => change(value, old));
     const caFingerprint = cluster.authority.fingerprint;
     const token = encodeApiToken({ clusterId: cluster.id, caFingerprint, secret, name });
-    return { ...tokenView(record as TokenRecord, issuedAt), token };
+    return { ...(await tokenView(store, record as TokenRecord, issuedAt)), token };
   }
 }
 
@@ -189,6 +226,15 @@ function durationOf(field: keyof typeof ranges, text: string): number {
 function unknownToken(name: string): ShoalError {
   return new ShoalError('api-token-unknown', `There is no API token ${name}`, {
     hint: 'List them: shoal api-token ls',
+  });
+}
+
+function suspended({ value: { name, current }, sent }: Match, suspension: Suspension): ShoalError {
+  const why =
+    suspension === 'restored' ? 'a backup was restored' : `${sent.owner?.name} is no longer an admin`;
+  const remedy = `shoal api-token ${suspension === 'restored' ? 'resume' : 'rotate'} ${name}`;
+  return new ShoalError('api-token-suspended', `The API token ${name} is suspended, because ${why}`, {
+    hint: sent === current ? `Ask an administrator to run: ${remedy}` : 'It was rotated. Use its new value.',
   });
 }
 

@@ -2,12 +2,11 @@ import type { ApiTokenOperations } from '@shoal/common';
 import { addNoticeCount } from '../../base/metrics/metric-kinds.js';
 import { feature } from '../../records/feature/feature.js';
 import type { Rows } from '../../records/feature/rows.js';
-import type { Users } from '../access/users.js';
 import { ApiTokens, type ApiTokensDeps } from './api-tokens.js';
 import { tokenNotices } from './token-notices.js';
 
 export interface OperationDeps {
-  readonly apiTokens: Pick<ApiTokens, 'create' | 'list' | 'rotate' | 'revoke'>;
+  readonly apiTokens: Pick<ApiTokens, 'create' | 'list' | 'rotate' | 'resume' | 'revoke'>;
 }
 
 /** API tokens. Only people get new values, so that someone is responsible for each token. */
@@ -32,6 +31,13 @@ const operations: Rows<ApiTokenOperations, OperationDeps> = {
     audit: { input: (input) => input },
     run: (input, { parts, actor }) => parts.apiTokens.rotate(input, actor),
   },
+  'api-token.resume': {
+    summary: 'Let a suspended API token work again, with the same value',
+    role: 'admin',
+    http: { method: 'POST', path: '/api-tokens/:name/resume' },
+    audit: { input: (input) => input },
+    run: ({ name }, { parts, actor }) => parts.apiTokens.resume(name, actor),
+  },
   'api-token.revoke': {
     summary: 'Revoke an API token immediately',
     role: 'admin',
@@ -47,8 +53,8 @@ const operations: Rows<ApiTokenOperations, OperationDeps> = {
 export const apiTokens = feature({
   name: 'API tokens',
   operations,
-  open(deps: ApiTokensDeps & { readonly users: Users }) {
-    const notices = () => tokenNotices(deps.store, deps.users, deps.now());
+  open(deps: ApiTokensDeps) {
+    const notices = () => tokenNotices(deps.store, deps.now());
     return {
       parts: { apiTokens: new ApiTokens(deps) },
       notices,

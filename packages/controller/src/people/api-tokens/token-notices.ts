@@ -4,34 +4,29 @@ import {
   type Notice,
   type NoticeAction,
   type NoticeCode,
-  seeAction,
   utcTime,
 } from '@shoal/common';
-import { getJson, listJson } from '../../base/store/json.js';
+import { listJson } from '../../base/store/json.js';
 import { keys } from '../../base/store/keys.js';
-import type { RestoredMark } from '../../base/store/restored.js';
 import type { Store } from '../../base/store/store.js';
-import type { Users } from '../access/users.js';
+import { suspensionOf } from '../access/suspension.js';
 import { stateOf, type TokenRecord } from './token-record.js';
 
 const weekMs = 7 * 86_400_000;
 const page = '/api-tokens';
 
-/** Notices about tokens that expire, that a former administrator knows, or that a restore brought back. */
-export async function tokenNotices(store: Store, users: Pick<Users, 'get'>, now: number): Promise<Notice[]> {
+/** Notices about tokens that expire or are suspended. */
+export async function tokenNotices(store: Store, now: number): Promise<Notice[]> {
   const tokens = await listJson<TokenRecord>(store, keys.apiTokens);
-  const valid = tokens.filter(({ current }) => now < current.expiresAt);
   const notices = tokens.flatMap((token) => expiryNotices(token, now));
-  for (const token of valid.filter(({ current }) => current.issuedByUser)) {
-    const { issuedBy, issuedAt } = token.current;
-    const user = await users.get(issuedBy);
-    // A user who was created later only has the same name.
-    if (user?.role === 'admin' && user.disabled !== true && user.createdAt <= issuedAt) continue;
-    const text = `was issued by ${issuedBy}, who is no longer an administrator`;
-    notices.push(noticeAbout(token, 'api-token-orphaned', text));
+  const restored: string[] = [];
+  for (const token of tokens.filter(({ current }) => now < current.expiresAt)) {
+    const suspension = await suspensionOf(store, token.name, token.current);
+    const text = `is suspended, because ${token.current.owner?.name} is no longer an admin`;
+    if (suspension === 'orphaned') notices.push(noticeAbout(token, 'api-token-orphaned', text));
+    if (suspension === 'restored') restored.push(token.name);
   }
-  const mark = await getJson<RestoredMark>(store, keys.restored);
-  return [...notices, ...(mark === undefined ? [] : restoreNotices(valid, mark.value, now))];
+  return restored.length === 0 ? notices : [...notices, restoreNotice(restored)];
 }
 
 function expiryNotices(token: TokenRecord, now: number): Notice[] {
@@ -43,21 +38,16 @@ function expiryNotices(token: TokenRecord, now: number): Notice[] {
   return [{ ...noticeAbout(token, `api-token-${state}`, text), at: expiresAt }];
 }
 
-function restoreNotices(
-  valid: readonly TokenRecord[],
-  { at, backupAt }: RestoredMark,
-  now: number,
-): Notice[] {
-  const names = valid.filter(({ current }) => current.issuedAt <= backupAt).map(({ name }) => name);
-  if (names.length === 0 || now - at > weekMs) return [];
-  return [
-    createNotice({
-      code: 'api-tokens-restored',
-      subject: { kind: 'controller', name: '' },
-      text: `API tokens were restored from a backup: ${listed(names, 5)}. If you revoked or rotated one after ${utcTime(backupAt)}, do it again`,
-      actions: [seeAction('shoal api-token ls', page)],
-    }),
-  ];
+function restoreNotice(names: readonly string[]): Notice {
+  const command = `shoal api-token resume ${names.length === 1 ? names[0] : 'NAME'}`;
+  return createNotice({
+    code: 'api-tokens-restored',
+    subject: { kind: 'controller', name: '' },
+    text: `API tokens from a backup are suspended: ${listed(names, 5)}. They may have been revoked or rotated after it was made`,
+    actions: [
+      { code: 'resume-token', text: 'Revoke those again, and resume the others', command, link: page },
+    ],
+  });
 }
 
 function noticeAbout({ name }: TokenRecord, code: NoticeCode, text: string): Notice {

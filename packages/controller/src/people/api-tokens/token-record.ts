@@ -1,4 +1,7 @@
 import type { ApiTokenUse, ApiTokenView, ProgramRights } from '@shoal/common';
+import type { Store } from '../../base/store/store.js';
+import { suspensionOf } from '../access/suspension.js';
+import type { AdminReference } from '../access/users.js';
 
 /** One value of a token. Times are ms since the epoch. */
 export interface TokenValue {
@@ -6,8 +9,8 @@ export interface TokenValue {
   readonly hash: string;
   readonly issuedAt: number;
   readonly issuedBy: string;
-  /** False if it was issued with `admin-credentials.json`, which belongs to no user. */
-  readonly issuedByUser: boolean;
+  /** Who issued it, or took it over. Absent for `admin-credentials.json`, which belongs to no user. */
+  readonly owner?: AdminReference;
   readonly expiresAt: number;
   readonly lastUse: ApiTokenUse | null;
 }
@@ -26,19 +29,25 @@ export interface TokenRecord {
 const longestWarningMs = 14 * 86_400_000;
 
 /** A value is `expiring` in its last 14 days, or the last quarter of its lifetime if that is shorter. */
-export function stateOf({ issuedAt, expiresAt }: TokenValue, now: number): ApiTokenView['state'] {
+export function stateOf({ issuedAt, expiresAt }: TokenValue, now: number): 'active' | 'expiring' | 'expired' {
   if (now >= expiresAt) return 'expired';
   return expiresAt - now <= Math.min(longestWarningMs, (expiresAt - issuedAt) / 4) ? 'expiring' : 'active';
 }
 
 /** The token without its hashes. */
-export function tokenView({ name, rights, current, previous }: TokenRecord, now: number): ApiTokenView {
+export async function tokenView(
+  store: Store,
+  { name, rights, current, previous }: TokenRecord,
+  now: number,
+): Promise<ApiTokenView> {
   const { issuedAt, issuedBy, expiresAt, lastUse } = current;
-  const isInGrace = previous !== undefined && now < previous.expiresAt;
+  const isInGrace =
+    previous !== undefined && now < previous.expiresAt && !(await suspensionOf(store, name, previous));
+  const isSuspended = now < expiresAt && (await suspensionOf(store, name, current));
   return {
     name,
     ...rights,
-    state: stateOf(current, now),
+    state: isSuspended ? 'suspended' : stateOf(current, now),
     issuedAt,
     issuedBy,
     expiresAt,

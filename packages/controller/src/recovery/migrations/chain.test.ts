@@ -11,6 +11,8 @@ import { desiredManifest, type Target, Targets } from '../../fleet/nodes/targets
 import type { RolloutNode } from '../../fleet/rollout/state.js';
 import type { Header } from '../../fleet/rollout/stored.js';
 import { restoreBackup } from '../../host-commands.js';
+import { createUsers } from '../../people/access/users.js';
+import type { TokenRecord } from '../../people/api-tokens/token-record.js';
 import type { NodeRecord } from '../../records/cluster/node-record.js';
 import { Manifests } from '../../records/manifests/manifests.js';
 import { type Head, type RevisionRecord, Revisions } from '../../records/manifests/revisions.js';
@@ -102,6 +104,10 @@ for (const archive of archives.filter((one) => !isBackup(one))) {
     t.match(revisions[0]?.summary.text, /^Added /);
     t.ok(rollouts.every(({ services, policy }) => Array.isArray(services) && policy.watchMs >= 0));
     t.ok(rollouts.at(-1)?.services.length, 'the newest rollout owns services');
+    for (const { current } of await listJson<TokenRecord>(store, keys.apiTokens)) {
+      const { id } = (await createUsers(store).get(current.issuedBy)) ?? {};
+      t.strictSame(current.owner, id && { name: current.issuedBy, id }, 'a token ends with its admin');
+    }
     for (const { failure } of await listJson<RolloutNode>(store, 'rollout-nodes/'))
       if (failure !== null) t.equal(wordParts(failure.parts), failure.message);
   });

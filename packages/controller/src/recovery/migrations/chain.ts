@@ -8,6 +8,7 @@ import { completeReports } from './reports.js';
 import { completeRevisions } from './revisions.js';
 import { completeRollouts } from './rollouts.js';
 import { targetServices } from './targets.js';
+import { giveTokensOwners } from './token-owners.js';
 import { giveUsersIds } from './user-ids.js';
 
 /**
@@ -28,6 +29,7 @@ export const chain: readonly Step[] = [
   [6, keepPublicAddresses],
   [6, giveAuditResults],
   [6, giveAccountIds],
+  [6, giveTokensOwners],
   [6, completeReports],
   [6, completeRevisions],
   [6, completeRollouts],

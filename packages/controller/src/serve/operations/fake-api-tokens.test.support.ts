@@ -17,5 +17,6 @@ export const fakeApiTokens: AllOperationDeps['apiTokens'] = {
   create: async () => ({ ...view, token: 'shoal_api_a' }),
   list: async () => [view],
   rotate: async () => ({ ...view, token: 'shoal_api_b' }),
+  resume: async () => view,
   revoke: async () => undefined,
 };

@@ -27,6 +27,7 @@ const inputs: Readonly<Record<string, Record<string, unknown>>> = {
   'token.revoke': { id: 't1' },
   'api-token.create': { name: 'ci', role: 'viewer' },
   'api-token.rotate': { name: 'ci', grace: '1d' },
+  'api-token.resume': { name: 'ci' },
   'api-token.revoke': { name: 'ci' },
   'git.scan': { url: 'git@git.example:ops/cluster.git' },
   'git.approve': { commit: '1234567' },

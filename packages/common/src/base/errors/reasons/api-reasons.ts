@@ -62,7 +62,9 @@ export const apiReasons = {
   'api-token-revoked': 'unauthenticated',
   /** The API token has expired. An admin can renew it with `shoal api-token rotate`. */
   'api-token-expired': 'unauthenticated',
-  /** An API token can't create or rotate API tokens. Log in as a user. */
+  /** The API token's admin was removed, demoted or disabled, or a backup was restored. An admin can rotate or resume it. */
+  'api-token-suspended': 'unauthenticated',
+  /** An API token can't create, rotate or resume API tokens. Log in as a user. */
   'api-token-needs-person': 'permission_denied',
   /** An API token with this name already exists. */
   'api-token-exists': 'conflict',

@@ -3928,8 +3928,9 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
       name: { type: 'string' },
       state: {
         type: 'string',
-        enum: ['active', 'expiring', 'expired'],
-        description: '`expiring`: it should be rotated soon.',
+        enum: ['active', 'expiring', 'expired', 'suspended'],
+        description:
+          '`expiring`: it should be rotated soon. `suspended`: it is refused, because its admin has left or a backup was restored.',
       },
       issuedAt: {
         type: 'integer',
@@ -4006,8 +4007,9 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
       name: { type: 'string' },
       state: {
         type: 'string',
-        enum: ['active', 'expiring', 'expired'],
-        description: '`expiring`: it should be rotated soon.',
+        enum: ['active', 'expiring', 'expired', 'suspended'],
+        description:
+          '`expiring`: it should be rotated soon. `suspended`: it is refused, because its admin has left or a backup was restored.',
       },
       issuedAt: {
         type: 'integer',
@@ -8751,7 +8753,7 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
     },
   },
   'api-token.rotate': {
-    description: 'Name and rights stay the same. This also renews an expired token.',
+    description: 'Name and rights stay the same. This also renews an expired or suspended token.',
     input: {
       type: 'object',
       properties: {
@@ -8778,6 +8780,23 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
       additionalProperties: false,
     },
     output: { $ref: '#/components/schemas/NewApiToken' },
+  },
+  'api-token.resume': {
+    description:
+      "If its admin has left, the caller takes their place. Nothing changes for a token that isn't suspended.",
+    input: {
+      type: 'object',
+      properties: {
+        name: {
+          type: 'string',
+          pattern: '^[a-z0-9][a-z0-9._-]{0,49}$',
+          expected: "1 to 50 of a-z, 0-9, '.', '_' and '-', beginning with a letter or digit",
+        },
+      },
+      required: ['name'],
+      additionalProperties: false,
+    },
+    output: { $ref: '#/components/schemas/ApiToken' },
   },
   'api-token.revoke': {
     input: {
