@@ -306,6 +306,7 @@ export async function openCore(deps: CoreDeps, stops: ShutdownStack): Promise<Co
   const checker = new SpecChecker({
     clusterName: cluster.name,
     manifests,
+    revisions,
     nodes,
     rollouts,
     vault,

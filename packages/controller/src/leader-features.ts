@@ -1,4 +1,5 @@
 import type { ShutdownStack } from '@shoal/common';
+import { filterForViewers } from './changes/viewer-filter.js';
 import { type AllOperationDeps, type FeatureModules, features, operations } from './features.js';
 import { LiveTraffic } from './fleet/nodes/live-traffic.js';
 import type { LeaderContext } from './leader-context.js';
@@ -55,7 +56,8 @@ export async function openFeatures(
     operations,
     parts,
     idempotency: parts.idempotency,
-    advise: (operation, result) => parts.gitSource.advise(operation, result),
+    present: async (operation, result, actor) =>
+      filterForViewers(parts, operation, await parts.gitSource.advise(operation, result), actor),
     observe: metrics.observeOperation,
     requested: (request) => context.timeline.requested(request),
   });

@@ -10,7 +10,7 @@ feature:
 parameters: The values that a spec can set, by name. Templates read them as params.NAME.
 parameters.*.type: The type of the value, as in JSON Schema.
 parameters.*.description: What the parameter means. It is also the hint in the console's form.
-parameters.*.secret: Marks the value as confidential. A plan warns if the spec has it as plain text.
+parameters.*.secret: Marks the value as confidential. A cluster refuses a change that adds it as plain text.
 parameters.*.refersTo: "`service`: the value names a service of the spec that requests go to. `call`: it names a service, and templates get the address of a local proxy to it. `certificate`: forms offer the stored certificates."
 parameters.*.mappedBy: The value is a URL. If this other parameter maps its host to a service, templates get the URL of a local proxy to that service.
 parameters.*.basic: Show this parameter when a form opens. If no parameter is marked, forms show the first five.

@@ -1,4 +1,5 @@
 import {
+  addedPlainSecrets,
   type BlueprintSet,
   backendPortWarnings,
   budgetFor,
@@ -34,6 +35,7 @@ import {
   type Spec,
   type SpecContext,
   serviceGraph,
+  sha256,
   sharedCertificateWarnings,
   siteLossWarnings,
   specValidator,
@@ -48,6 +50,7 @@ import type { Rollouts } from '../fleet/rollout/rollouts.js';
 import { faultNotices } from '../records/blueprints/known-faults.js';
 import type { CertificateStore } from '../records/certificates/certificate-store.js';
 import { asWritten, type Manifests, type RevisionContent } from '../records/manifests/manifests.js';
+import type { Revisions } from '../records/manifests/revisions.js';
 import type { Vault } from '../records/vault/vault.js';
 import { type OpenedAttachments, withAttached } from './attachments.js';
 import type { SpecWithBlueprints } from './blueprint-changes.js';
@@ -62,6 +65,9 @@ import type { ReleaseRequest, Releases } from './uploads/releases.js';
 
 /** Longest spec, in bytes: a revision is stored as one value. */
 const longestSpec = 900_000;
+
+/** How many revisions back a text still counts as a rollback. */
+const mostRevisions = 200;
 
 /** @throws ShoalError `spec-too-large` */
 export function checkSpecSize(text: string, file: string): void {
@@ -104,6 +110,7 @@ export interface CheckedSpec {
 export interface SpecCheckerDeps {
   readonly clusterName: string;
   readonly manifests: Pick<Manifests, 'content'>;
+  readonly revisions: Pick<Revisions, 'list'>;
   readonly nodes: Pick<Nodes, 'has' | 'places' | 'addressedPlaces' | 'certificates' | 'facts'>;
   readonly rollouts: Pick<Rollouts, 'versions'>;
   readonly vault: Pick<Vault, 'names'>;
@@ -164,6 +171,7 @@ export class SpecChecker {
     } catch (thrown) {
       throw await this.#withBlueprintHint(ShoalError.from(thrown), { spec, blueprints });
     }
+    await this.#checkPlainSecrets({ spec, blueprints }, running, document, text);
     await runBlueprintChecks(spec, blueprints, nodes.places(), document);
     const withSystemd = nodes.places().filter(({ name }) => nodes.facts(name)['supervisor'] === 'systemd');
     await checkUnits({ spec, blueprints }, running, withSystemd, document);
@@ -197,6 +205,26 @@ export class SpecChecker {
     };
     const problems = await faultyPins(next, { specsOf, released: await releasedHashes() }, document);
     if (problems.length > 0) throw problemsError(problems, 'spec-invalid');
+  }
+
+  async #checkPlainSecrets(
+    { spec, blueprints }: SpecWithBlueprints,
+    running: readonly RevisionContent[],
+    document: YamlDocument,
+    text: string,
+  ): Promise<void> {
+    const { manifests, revisions, rollouts } = this.#deps;
+    // Until a revision has succeeded, changes start from the one that failed.
+    const base = rollouts.versions.spec === 0 ? [] : [await manifests.content(rollouts.versions.spec)];
+    const held = [...running, ...base].map((content) => asWritten(content).spec);
+    const problems = addedPlainSecrets(spec, blueprints, held, document);
+    if (problems.length === 0) return;
+    // The text of an earlier revision is a rollback, such as a revert in Git.
+    const hashes = (await revisions.list(mostRevisions)).flatMap(({ specHash, sentHash }) => [
+      specHash,
+      sentHash,
+    ]);
+    if (!hashes.includes(sha256(text))) throw problemsError(problems, 'spec-invalid');
   }
 
   /** Forms and the manual describe the newest blueprint, but a service may have an older one. */

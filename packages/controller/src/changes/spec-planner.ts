@@ -47,6 +47,7 @@ import {
 } from '../records/manifests/manifests.js';
 import { mixManifests } from '../records/manifests/mixed-manifests.js';
 import type { Revisions } from '../records/manifests/revisions.js';
+import { seesPlainSecrets, withoutPlainSecrets } from '../records/manifests/shown-spec.js';
 import { unifiedDiff } from '../records/manifests/unified-diff.js';
 import type { Vault } from '../records/vault/vault.js';
 import { openAttachments, previewAttachments, withAttached } from './attachments.js';
@@ -212,17 +213,21 @@ export class SpecPlanner {
     const hosts = nodes
       .places()
       .map((place) => ({ ...place, lacksSystemd: nodes.facts(place.name)['supervisor'] === 'process' }));
+    const [was, now] = [old && before && { ...old, text: before.spec }, { spec, blueprints, text }];
+    const [shownOld, shown] = seesPlainSecrets(actor)
+      ? [was, now]
+      : [was && (await withoutPlainSecrets(was)), await withoutPlainSecrets(now, was)];
     return {
       basedOn: latest,
       against: this.#describe(compared),
       blueprints: blueprintChanges(old, { spec, blueprints }),
       changes: [
-        ...diffSpecs(old?.spec, spec),
+        ...diffSpecs(shownOld?.spec, shown.spec),
         ...diffImages(before?.images, pins.images).filter(({ after }) => after !== unknownDigest),
       ],
       text: unifiedDiff(
-        before?.spec ?? '',
-        text,
+        shownOld?.text ?? '',
+        shown.text,
         compared === 0 ? 'nothing' : `revision ${compared}`,
         input.file,
       ),

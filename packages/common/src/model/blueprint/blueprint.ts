@@ -12,7 +12,7 @@ export interface ParameterSchema {
   readonly type: 'string' | 'integer' | 'number' | 'boolean' | 'array' | 'object';
   readonly description: string;
   readonly default?: unknown;
-  /** The value is secret: a plan warns if the spec contains it as plain text. Default: false. */
+  /** The value is secret: a change that adds it as plain text is refused. Default: false. */
   readonly secret?: boolean;
   /**
    * `service`: the value is the name of a service in the spec that receives requests. `call`: it is short for

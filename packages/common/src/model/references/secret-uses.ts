@@ -1,18 +1,13 @@
-import { isMapping } from '../../base/config/is-mapping.js';
 import type { DocumentPath } from '../../base/config/yaml-document.js';
 import { memoizeByIdentities } from '../../base/memoize.js';
 import type { Blueprint } from '../blueprint/blueprint.js';
 import type { BlueprintSet } from '../blueprint/blueprint-set.js';
-import { parameterPlaces, type SchemaPlace, schemaPlaces } from '../blueprint/schema-places.js';
-import { keyIn, type ParamLayer, paramLayers, resolveEachLayer } from '../manifest/resolve-params.js';
-import { isSecretReference, secretReferences } from '../secrets/references.js';
-import { isCredential, secretCounterpart, takesSecrets } from '../secrets/secret-variable.js';
+import { type ParamLayer, paramLayers, resolveEachLayer } from '../manifest/resolve-params.js';
+import { secretReferences } from '../secrets/references.js';
+import { secretCounterpart } from '../secrets/secret-variable.js';
 import type { Params, Spec } from '../spec/spec.js';
-import { addressesAmong } from './address-references.js';
-import { referencesAmong, replaceCertificates } from './certificate-references.js';
-import { joinedTextsAmong } from './joined-texts.js';
-import { keyReferencesAmong } from './key-references.js';
-import { type Exposure, exposuresOf, pem, textsOf } from './secret-exposures.js';
+import { plainPlaces, plainSecrets } from './plain-secrets.js';
+import { type Exposure, exposuresOf } from './secret-exposures.js';
 import { SecretTrace } from './secret-trace.js';
 
 /** Warnings for users and authors of blueprints about the use of secret parameters. */
@@ -76,73 +71,15 @@ function secretParameters(blueprint: Blueprint): string[] {
   );
 }
 
-const privateKey = /-----BEGIN [A-Z ]*PRIVATE KEY-----/;
-
-type PlainPlace = Pick<SchemaPlace, 'path' | 'value'>;
-
-/** The places with plain text within a secret parameter, or within a secret part of one, or with a private key. */
-export function plainSecrets(blueprint: Blueprint, params: Params): PlainPlace[] {
-  return Object.entries(blueprint.parameters).flatMap(([name, schema]): PlainPlace[] => {
-    const key = keyIn(params, name, schema);
-    if (key === undefined) return [];
-    const marked = schemaPlaces(schema, params[key], [key]).filter(
-      (place) => place.schema['secret'] === true && isPlain(place),
-    );
-    const hasKey = marked.length === 0 && [...textsOf(params[key])].some((text) => privateKey.test(text));
-    return hasKey ? [{ path: [key], value: params[key] }] : marked;
-  });
-}
-
-/** The places with a plain secret, and the others that look like one. Each plan asks for those of all services. */
-const plainPlaces = memoizeByIdentities((blueprint: Blueprint, params: Params) => {
-  const known = plainSecrets(blueprint, params).map((place) => place.path);
-  const guessed = plainCredentials(blueprint, params).filter(
-    (place) => !known.some((above) => above.every((key, at) => key === place[at])),
-  );
-  return { known, guessed };
-});
-
 function plainValues(service: string, { path, params }: ParamLayer, blueprint: Blueprint): string[] {
+  const { known, guessed } = plainPlaces(blueprint, params);
   const nameOf = (place: DocumentPath): string => ['services', service, ...path, ...place].join('.');
   const advice = 'but the spec contains it as plain text; use { secret: NAME }';
-  const { known, guessed } = plainPlaces(blueprint, params);
   return [
-    ...known.map((place) => `${nameOf(place)} is a secret, ${advice} (shoal secret set NAME)`),
+    ...known.map((place) => `${nameOf(place.path)} is a secret, ${advice} (shoal secret set NAME)`),
     ...guessed.map((place) => {
-      const other = secretCounterpart(blueprint.parameters, String(place[0]));
-      return `${nameOf(place)} looks like a secret, ${advice}${other ? ` in ${other}` : ''} (shoal secret set NAME)`;
+      const other = secretCounterpart(blueprint.parameters, String(place.path[0]));
+      return `${nameOf(place.path)} looks like a secret, ${advice}${other ? ` in ${other}` : ''} (shoal secret set NAME)`;
     }),
   ];
-}
-
-/** A blueprint can't mark the entries that users name themselves, such as variables and headers. */
-function plainCredentials(blueprint: Blueprint, params: Params): DocumentPath[] {
-  return parameterPlaces(blueprint, params).flatMap(({ path, schema, value }) =>
-    Object.entries(isMapping(schema['additionalProperties']) && isMapping(value) ? value : {})
-      .filter(
-        ([name, text]) => typeof text === 'string' && isCredential(name, text) && takesSecrets(path.at(-1)),
-      )
-      .map(([name]) => [...path, name]),
-  );
-}
-
-function isPlain({ schema, value }: SchemaPlace): boolean {
-  // A parameter for PEM may name a file instead.
-  if (String(schema['pattern']).includes(pem) && typeof value === 'string' && value.startsWith('/'))
-    return false;
-  const places = schemaPlaces(schema, value, []);
-  const withSecrets = joinedTextsAmong(places).filter(({ parts }) => parts.some(isSecretReference));
-  const references = [
-    ...referencesAmong(places),
-    ...keyReferencesAmong(places),
-    ...addressesAmong(places),
-    ...withSecrets,
-  ];
-  return holdsPlainText(replaceCertificates(value, references, () => ''));
-}
-
-function holdsPlainText(value: unknown): boolean {
-  if (typeof value === 'string') return value !== '';
-  if (typeof value !== 'object' || value === null || isSecretReference(value)) return false;
-  return Object.values(value).some(holdsPlainText);
 }

@@ -21,6 +21,7 @@ import type { Store } from '../../base/store/store.js';
 import { changedSecrets } from './changed-secrets.js';
 import { diffImages, diffPlacements } from './diff-decisions.js';
 import { diffSpecs } from './diff-specs.js';
+import type { WrittenSpec } from './shown-spec.js';
 import { unifiedDiff } from './unified-diff.js';
 
 /** How many revisions are read at once: each can have 1 MiB. */
@@ -71,6 +72,17 @@ export interface RevisionRecord {
   /** It only updates blueprints. */
   readonly isUpdate?: true;
 }
+
+/** A revision's spec as a diff shows it. `earlier`: the revision that it is compared with. */
+export type ShowRevision = (
+  record: RevisionRecord,
+  earlier?: RevisionRecord,
+) => Promise<Omit<WrittenSpec, 'blueprints'>>;
+
+const asStored: ShowRevision = async ({ spec, file }) => ({
+  text: spec,
+  spec: await parseSpecAsync(spec, file),
+});
 
 /** Where each service is as it last succeeded. */
 export interface GoodVersions {
@@ -215,24 +227,23 @@ export class Revisions {
    * Default: `to` is the newest, `from` the one whose spec it has changed; 0 means an empty spec.
    * @throws ShoalError `not_found`
    */
-  async diff(from?: number, to?: number): Promise<RevisionDiff> {
+  async diff(from?: number, to?: number, show: ShowRevision = asStored): Promise<RevisionDiff> {
     const last = to ?? (await this.head()).value.latest;
     const after = await this.record(last);
     const rollout = await getJson<{ readonly editOf?: number }>(this.#store, keys.rollout(last));
     const first = from ?? rollout?.value.editOf ?? after.basedOn;
     const before = first === 0 ? undefined : await this.record(first);
-    const beforeSpec = before === undefined ? undefined : await parseSpecAsync(before.spec, before.file);
-    const afterSpec = await parseSpecAsync(after.spec, after.file);
+    const [old, now] = [before && (await show(before)), await show(after, before)];
     return {
       from: first,
       to: last,
       changes: [
-        ...diffSpecs(beforeSpec, afterSpec),
+        ...diffSpecs(old?.spec, now.spec),
         ...diffImages(before?.images, after.images),
         ...diffPlacements(before?.placement, after.placement),
       ],
-      secrets: changedSecrets(afterSpec, before?.secrets, after.secrets),
-      text: unifiedDiff(before?.spec ?? '', after.spec, `revision ${first}`, `revision ${last}`),
+      secrets: changedSecrets(now.spec, before?.secrets, after.secrets),
+      text: unifiedDiff(old?.text ?? '', now.text, `revision ${first}`, `revision ${last}`),
     };
   }
 }

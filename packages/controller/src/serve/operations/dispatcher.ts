@@ -36,8 +36,8 @@ export interface DispatcherDeps<Deps> {
   /** Wall clock, ms since the epoch. */
   readonly now: () => number;
   readonly observe?: (observation: OperationObservation) => void;
-  /** Rewords the advice in each answer and error. Default: they stay as they are. */
-  readonly advise?: (operation: string, result: unknown) => Promise<unknown>;
+  /** Adapts each answer and error to the cluster and the caller. Default: they stay as they are. */
+  readonly present?: (operation: string, result: unknown, actor: Actor) => Promise<unknown>;
   /** Called for each request to change something, before it runs, and again if it fails. */
   readonly requested?: (request: ChangeRequest) => void;
 }
@@ -102,7 +102,7 @@ function rowOf(operations: readonly AnyOperation[], name: string, stream: boolea
 }
 
 export function createDispatcher<Deps>(deps: DispatcherDeps<Deps>): Dispatcher {
-  const { operations, parts, store, logger, observe, advise = (_, result) => result } = deps;
+  const { operations, parts, store, logger, observe, present = (_, result) => result } = deps;
   const audit = createAuditLog(store);
   const recording = { ...deps, audit, refusedChanges: new RefusedChanges(deps.now) };
 
@@ -153,10 +153,10 @@ export function createDispatcher<Deps>(deps: DispatcherDeps<Deps>): Dispatcher {
       try {
         const output = await callRow(row, input, contextOf(actor, signal), recording, idempotencyKey);
         done('ok');
-        return advise(name, output);
+        return present(name, output, actor);
       } catch (thrown) {
         await recordRefusedRead(row, input, actor, thrown);
-        throw await advise(name, failed(row, thrown, done));
+        throw await present(name, failed(row, thrown, done), actor);
       }
     },
     async *watch(name, input, actor, signal) {
@@ -167,11 +167,11 @@ export function createDispatcher<Deps>(deps: DispatcherDeps<Deps>): Dispatcher {
         validateInput(row, input);
         if (row.stream)
           for await (const item of row.watch(input as never, contextOf(actor, signal)))
-            yield advise(name, item);
+            yield present(name, item, actor);
         done('ok');
       } catch (thrown) {
         await recordRefusedRead(row, input, actor, thrown);
-        throw await advise(name, failed(row, thrown, done));
+        throw await present(name, failed(row, thrown, done), actor);
       }
     },
   };
