@@ -62,7 +62,7 @@ retention.traffic.age: How long traffic statistics are kept.
 retention.traffic.bytes: Maximum disk space for the traffic statistics of all nodes together; at least 1MiB.
 retention.audit: The audit log, which records who did what.
 retention.audit.age: How long audit entries are kept.
-retention.audit.bytes: Maximum size of the audit log; at least 1MiB. Entries with the result `refused` or `started` are counted separately, and may add 25% to this size.
+retention.audit.bytes: Maximum size of the audit log; at least 1MiB. Entries with the result `refused` or `started`, and those of viewers, are counted separately. Each of the two may add 25% to this size.
 store: Where the cluster's state is kept. By default, in the data directory.
 store.etcd: An etcd that several controllers share.
 store.etcd.endpoints: The client URLs of etcd's members.

@@ -4,10 +4,12 @@ import type { Timeline } from '../../observe/timeline/timeline.js';
 import { type AuditLog, outcomeOf } from '../../records/audit/audit.js';
 import { bodyLimit, bodyOf, bodySchema } from '../../records/feature/request-body.js';
 import { restPrefix } from '../../records/feature/rows.js';
+import type { Users } from '../access/users.js';
 import type { CliLogins } from './cli-logins.js';
 
 export interface CliLoginRoutesDeps {
   readonly audit: AuditLog;
+  readonly users: Pick<Users, 'get'>;
   readonly timeline: Pick<Timeline, 'add'>;
   readonly now: () => number;
 }
@@ -21,10 +23,18 @@ export function addCliLoginRoutes(
   cliLogins: CliLogins,
   deps: CliLoginRoutesDeps,
 ): void {
-  const { audit, timeline, now } = deps;
-  const record = (request: FastifyRequest, name: string, outcome: string) => {
+  const { audit, users, timeline, now } = deps;
+  const record = async (request: FastifyRequest, name: string, outcome: string) => {
     const actor = { name, door: 'http', address: request.ip } as const;
-    return audit.record({ at: now(), actor, operation: 'session.login', input: { method: 'cli' }, outcome });
+    const byViewer = name !== '' && (await users.get(name))?.role === 'viewer';
+    return audit.record({
+      at: now(),
+      actor,
+      operation: 'session.login',
+      input: { method: 'cli' },
+      outcome,
+      byViewer,
+    });
   };
   const refuse = (request: FastifyRequest) => async (thrown: unknown) => {
     await record(request, '', outcomeOf(thrown));

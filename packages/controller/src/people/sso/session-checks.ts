@@ -26,7 +26,7 @@ export interface ConfirmedTokens {
 type Ending = Pick<SsoDeps, 'users' | 'sessions' | 'audit' | 'now'>;
 
 async function end(
-  { sessions, audit, now }: Ending,
+  { users, sessions, audit, now }: Ending,
   ended: readonly Session[],
   reason: string,
 ): Promise<void> {
@@ -39,6 +39,7 @@ async function end(
       operation: 'sso.end-session',
       input,
       outcome: 'ok',
+      byViewer: (await users.get(user))?.role === 'viewer',
     });
   }
 }

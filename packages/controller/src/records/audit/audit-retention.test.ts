@@ -3,6 +3,7 @@ import { auditWrite } from './audit.js';
 import { pruneAudit } from './audit-retention.js';
 import { change, fillDisk, openLog, refusal, type TestLog } from './chain.test.support.js';
 import { keyOf } from './entries.js';
+import type { Links } from './links.js';
 import { verifyChain } from './verify.js';
 
 const prune = async ({ chain }: TestLog, ageMs: number, bytes: number) =>
@@ -51,4 +52,27 @@ t.test('accepted damage stays accepted when the entries around it are deleted', 
     t.ok(await prune(audit, ageMs - 1, 1e9));
     t.same(await audit.problems(), []);
   }
+});
+
+t.test("a viewer's requests push out no entry of anyone else, also in a log of 0.4.0", async (t) => {
+  const first = await openLog();
+  await first.store.transact(writes(5, change));
+  await first.store.transact(writes(2, refusal));
+  const state = await first.chain.state();
+  const twoLanes = ({ main, attempts }: Links) => ({ main, attempts }) as Links;
+  await first.chain.commit({ writes: [] }, [], {
+    pruned: twoLanes(state.pruned),
+    newest: twoLanes(state.newest),
+  });
+  const audit = await openLog(first.plain);
+  const actor = { name: 'vera', role: 'viewer', door: 'http' } as const;
+  for (const outcome of ['started', 'ok', 'not_found: No such session', 'permission_denied: No'])
+    await audit.store.transact(writes(100, (at) => change(at, { actor, outcome })));
+  t.ok((await prune(audit, 1e9, 8000)) > 390);
+  const entries = await audit.log.list(100);
+  t.equal(entries.filter((entry) => entry.actor !== 'vera').length, 7);
+  t.notMatch(JSON.stringify(entries), 'byViewer');
+  t.same(await audit.problems(), []);
+  await audit.plain.transact({ writes: [{ type: 'delete', key: keyOf(407) }] });
+  t.same(await audit.problems(), ['removed 407-407'], "a viewer's entries are protected too");
 });

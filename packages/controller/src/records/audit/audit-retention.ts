@@ -2,10 +2,10 @@ import type { RetentionConfig } from '../../base/config/base-config.js';
 import type { Write } from '../../base/store/store.js';
 import type { Chain } from './chain.js';
 import { auditPages, keyOf, sequenceOf } from './entries.js';
-import { type Lane, laneOf, linkTo, numberIn } from './links.js';
+import { type Lane, laneOf, lanes, linkTo, numberIn } from './links.js';
 
-/** Attempts may use this share of `retention.bytes`, in addition to the other entries. */
-const attemptsShare = 0.25;
+/** The share of `retention.bytes` that each lane may use. */
+const shares: Readonly<Record<Lane, number>> = { main: 1, attempts: 0.25, viewers: 0.25 };
 /** With the chain's state, a transaction has 100 writes. */
 const deletedAtOnce = 99;
 
@@ -29,11 +29,8 @@ export async function pruneAudit(
 ): Promise<number> {
   const state = await chain.state();
   const pruned = { ...state.pruned };
-  const excess = {
-    main: bytes.main - retention.bytes,
-    attempts: bytes.attempts - retention.bytes * attemptsShare,
-  };
-  const isDone = { main: bytes.main === 0, attempts: bytes.attempts === 0 };
+  const left = { ...bytes };
+  const done = new Set(lanes.filter((lane) => bytes[lane] === 0));
   let removed = 0;
   for await (const page of auditPages(chain.store, { after: keyOf(0), limit: deletedAtOnce }, signal)) {
     const writes: Write[] = [];
@@ -42,15 +39,15 @@ export async function pruneAudit(
       if (entry?.sequence === undefined || entry.sequence !== sequenceOf(key)) continue;
       const lane = laneOf(entry);
       if (entry.sequence <= numberIn(pruned[lane])) continue;
-      isDone[lane] ||= excess[lane] <= 0 && entry.at >= now - retention.ageMs;
-      if (isDone[lane]) continue;
-      excess[lane] -= key.length + value.length;
+      if (left[lane] <= retention.bytes * shares[lane] && entry.at >= now - retention.ageMs) done.add(lane);
+      if (done.has(lane)) continue;
+      left[lane] -= key.length + value.length;
       pruned[lane] = linkTo(entry);
       writes.push({ type: 'delete', key });
     }
     if (writes.length > 0) await chain.commit({ writes }, [], { pruned: { ...pruned } });
     removed += writes.length;
-    if (isDone.main && isDone.attempts) break;
+    if (done.size === lanes.length) break;
   }
   return removed;
 }

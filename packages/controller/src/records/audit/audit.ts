@@ -14,9 +14,10 @@ export { outcomeOf } from './redact.js';
 export interface AuditRecord {
   readonly at: number;
   /** The name is empty for unknown callers. The door is `controller` for automatic actions. */
-  readonly actor: Pick<Actor, 'name' | 'address' | 'credential'> & {
-    readonly door: Actor['door'] | 'controller';
-  };
+  readonly actor: Pick<Actor, 'name' | 'address' | 'credential'> &
+    Partial<Pick<Actor, 'role'>> & {
+      readonly door: Actor['door'] | 'controller';
+    };
   readonly operation: string;
   /** Without secrets. */
   readonly input: unknown;
@@ -24,6 +25,8 @@ export interface AuditRecord {
   readonly outcome: string;
   /** Default: true for `unauthenticated`, `permission_denied`, and all failures of unknown callers. */
   readonly refused?: boolean;
+  /** Default: true for the requests of an actor with the role viewer. */
+  readonly byViewer?: boolean;
 }
 
 /** Characters of an input's JSON. Anyone can cause refusals, so they are kept small. */
@@ -43,7 +46,8 @@ function newAuditId(at: number): string {
 
 function entryOf(record: AuditRecord, id: string = newAuditId(record.at)): StoredEntry {
   const { at, actor, operation, outcome } = record;
-  const { name, door, address, credential } = actor;
+  const { name, door, address, credential, role } = actor;
+  const { byViewer = role === 'viewer' && door !== 'controller' } = record;
   const isRefused = record.refused === true || (name === '' && resultOf(outcome) === 'failed');
   const result = isRefused ? 'refused' : resultOf(outcome);
   const input = redact(JSON.stringify(record.input ?? null));
@@ -59,6 +63,7 @@ function entryOf(record: AuditRecord, id: string = newAuditId(record.at)): Store
     input: input.length > longest ? { truncated: input.slice(0, longest) } : JSON.parse(input),
     outcome: redact(outcome).slice(0, 1000),
     result,
+    ...(byViewer && { byViewer }),
   };
 }
 

@@ -1,7 +1,16 @@
 import { SerialQueue, ShoalError } from '@shoal/common';
 import type { Entry, Store, Transaction, TransactionResult, Write } from '../../base/store/store.js';
 import { auditPages, decodeEntry, keyOf, type StoredEntry, sequenceOf, viewOf } from './entries.js';
-import { type ChainState, emptyChain, extend, type Lane, laneOf, linkTo, Signer } from './links.js';
+import {
+  type ChainState,
+  emptyChain,
+  extend,
+  type Lane,
+  laneOf,
+  linkTo,
+  Signer,
+  withAllLanes,
+} from './links.js';
 
 export const auditChainKey = 'audit-chain';
 const attempts = 100;
@@ -35,7 +44,8 @@ export class Chain {
 
   async #stateIn(stored: Entry | undefined): Promise<ChainState> {
     const found = stored === undefined ? undefined : this.#stateSigner.open(stored.value);
-    if (found !== undefined && found.sequence >= (this.#seen?.sequence ?? 0)) this.#seen = found;
+    if (found !== undefined && found.sequence >= (this.#seen?.sequence ?? 0))
+      this.#seen = withAllLanes(found);
     this.#seen ??= await this.#rebuild(stored !== undefined);
     return this.#seen;
   }

@@ -10,6 +10,8 @@ export const auditPrefix = 'audit/';
 export interface StoredEntry extends AuditEntry {
   /** It is the outcome of the `started` entry with the same id. */
   readonly completes?: boolean;
+  /** A viewer has caused it. */
+  readonly byViewer?: true;
   /** The latest time of all earlier entries, if that is after `at`: clocks can be set back. */
   readonly latestAt?: number;
   /** The link to the entry before it in its lane. */
@@ -46,7 +48,7 @@ export function decodeEntry(stored: Entry): StoredEntry {
 }
 
 /** An entry as the API returns it. */
-export function viewOf({ completes, latestAt, previous, ...view }: StoredEntry): AuditEntry {
+export function viewOf({ completes, byViewer, latestAt, previous, ...view }: StoredEntry): AuditEntry {
   return view;
 }
 

@@ -3,8 +3,9 @@ import type { AuditProblem } from '@shoal/common';
 import type { Write } from '../../base/store/store.js';
 import { keyOf, type StoredEntry } from './entries.js';
 
-/** Attempts are linked among themselves, so that retention can delete them earlier than other entries. */
-export type Lane = 'main' | 'attempts';
+/** Each lane is linked and pruned by itself, so that callers without rights can't push out the entries of others. */
+export const lanes = ['main', 'attempts', 'viewers'] as const;
+export type Lane = (typeof lanes)[number];
 
 /** For each lane, a link to an entry: `NUMBER:HASH`. */
 export type Links = Readonly<Record<Lane, string>>;
@@ -33,14 +34,22 @@ const origin = `0:${'0'.repeat(hashDigits)}`;
 export const emptyChain: ChainState = {
   sequence: 0,
   latestAt: 0,
-  pruned: { main: origin, attempts: origin },
-  newest: { main: origin, attempts: origin },
+  pruned: { main: origin, attempts: origin, viewers: origin },
+  newest: { main: origin, attempts: origin, viewers: origin },
   accepted: [],
 };
 
 /** A start counts as an attempt, because the request can still be refused. */
-export const laneOf = ({ result }: StoredEntry): Lane =>
-  result === 'refused' || result === 'started' ? 'attempts' : 'main';
+export function laneOf({ result, byViewer }: StoredEntry): Lane {
+  if (byViewer) return 'viewers';
+  return result === 'refused' || result === 'started' ? 'attempts' : 'main';
+}
+
+/** Adds the lanes that a state from before 0.5.0 lacks. A migration can't, because the state is signed. */
+export function withAllLanes(state: ChainState): ChainState {
+  const { pruned, newest } = emptyChain;
+  return { ...state, pruned: { ...pruned, ...state.pruned }, newest: { ...newest, ...state.newest } };
+}
 
 /** The link to an entry of the chain. */
 export const linkTo = ({ sequence, hash }: StoredEntry): string => `${sequence}:${hash}`;

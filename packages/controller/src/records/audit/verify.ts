@@ -1,7 +1,7 @@
 import { type AuditCheck, type AuditProblem, ShoalError } from '@shoal/common';
 import type { Chain } from './chain.js';
 import { auditPages, keyOf, type StoredEntry, sequenceOf } from './entries.js';
-import { type ChainState, type Finding, type Lane, laneOf, linkTo, numberIn } from './links.js';
+import { type ChainState, type Finding, type Lane, laneOf, lanes, linkTo, numberIn } from './links.js';
 
 const mostProblems = 100;
 const mostOutside = 10_000;
@@ -23,7 +23,7 @@ function textOf({ kind, from, to }: Finding): string {
   return `${which} ${kind === 'moved' ? 'moved or copied from another place' : kind}`;
 }
 
-/** A gap is known by its last entry, because its range also spans entries of the other lane. */
+/** A gap is known by its last entry, because its range also spans entries of other lanes. */
 const covers = (outer: Finding, { kind, from, to }: Finding): boolean =>
   outer.kind === kind && outer.from <= from && (kind === 'removed' ? to === outer.to : to <= outer.to);
 
@@ -56,7 +56,7 @@ class Walk {
 
   end(): void {
     this.#reach(this.#state.sequence + 1);
-    for (const lane of ['main', 'attempts'] as const) this.#expect(lane, this.#state.newest[lane]);
+    for (const lane of lanes) this.#expect(lane, this.#state.newest[lane]);
   }
 
   #reach(sequence: number): void {
@@ -73,7 +73,7 @@ class Walk {
       this.#add({ kind: 'removed', from: seen + 1, to });
   }
 
-  /** Numbers also go missing around an accepted damaged entry when retention prunes the other lane. */
+  /** Numbers also go missing around an accepted damaged entry when retention prunes another lane. */
   #isAcceptedGap(seen: number, to: number): boolean {
     const { pruned, accepted } = this.#state;
     const isDamaged = accepted.some((old) => old.kind !== 'end' && old.to === to);
@@ -93,7 +93,7 @@ class Walk {
 export async function verifyChain(chain: Chain, signal?: AbortSignal): Promise<Verification> {
   const state = await chain.state();
   const walk = new Walk(state);
-  const bytes = { main: 0, attempts: 0 };
+  const bytes = { main: 0, attempts: 0, viewers: 0 };
   const outside: string[] = [];
   let [entries, imported, inserted, newest] = [0, 0, 0, state.sequence];
   for await (const page of auditPages(chain.store, {}, signal)) {
