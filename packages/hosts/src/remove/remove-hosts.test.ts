@@ -74,6 +74,8 @@ t.test('nothing changes on a wrong machine, or where services would suffer', asy
     ['installed\nrunning', 'data directory', noNode],
     [member('a').replace('installed', ''), 'from a package'],
     [`${member('a')}supervisor process`, 'child processes'],
+    [member('a'), 'still runs services', { stopServices: undefined }],
+    [`${member('a')}services`, 'still runs services', { ...noNode, stopServices: undefined }],
     [member('a'), 'applying a change', { node: { status: 'converging' } }],
     [member('a'), 'is outdated', { stopServices: true, node: { needsUpgrade: 'agent' } }],
     [member('a'), 'Interrupted', { signal: AbortSignal.abort() }],
@@ -83,6 +85,19 @@ t.test('nothing changes on a wrong machine, or where services would suffer', asy
     t.match(results, [{ error: { message } }], message);
     t.strictSame(changes, []);
   }
+});
+
+t.test('a host without services needs no choice, and stopped services lose their secrets', async (t) => {
+  const idle = await remove({ a: member('a') }, { stopServices: undefined, node: { services: [] } });
+  t.strictSame(idle.changes, ['stop a', 'remove a', 'purge a']);
+  const { changes } = await remove({ a: member('a') }, { stopServices: true });
+  t.strictSame(changes, [
+    'drain a',
+    'stop a',
+    'shoal agent stop-services --delete-secrets a',
+    'remove a',
+    'purge a',
+  ]);
 });
 
 t.test("a clone doesn't take the original out of the cluster", async (t) => {

@@ -41,7 +41,8 @@ export interface RemovalOptions {
   readonly targets: readonly Target[];
   readonly connect: Connect;
   readonly cluster: RemovalCluster;
-  readonly stopServices: boolean;
+  /** True also deletes their secrets and keys. Undefined: hosts with services are refused. */
+  readonly stopServices: boolean | undefined;
   /** Called before anything changes. Rejects to cancel. */
   readonly confirm: (planned: readonly PlannedRemoval[]) => Promise<void>;
   readonly onProgress: (host: string, text: string) => void;
@@ -135,7 +136,7 @@ class Removal implements PlannedRemoval {
     }
     if (!stopServices) return;
     if (this.#survey.has('installed'))
-      await this.#run('Stopping the services', 'shoal agent stop-services', this.#live);
+      await this.#run('Stopping the services', 'shoal agent stop-services --delete-secrets', this.#live);
     else this.#report('no agent is installed; stop any that still run with systemctl');
   }
 

@@ -24,6 +24,7 @@ done
 [ -z "$(ls -A "$data" 2> /dev/null)" ] || echo data
 [ -e /etc/shoal/local.yaml ] && ! grep -qs '^cluster:' /etc/shoal/agent.yaml && echo standalone
 grep -qsF '"pools":{"' "$data/converge/state.json" && echo balancer
+grep -qsF '"services":[{' "$data/converge/state.json" && echo services
 systemctl --quiet is-active shoal-agent && echo running
 has shoal-agent && echo installed
 has_controller && echo controller

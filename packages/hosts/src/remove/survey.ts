@@ -15,7 +15,8 @@ export interface Request {
   /** Undefined: the cluster has no such node, or not any more. */
   readonly node: NodeView | undefined;
   readonly nodes: readonly NodeView[];
-  readonly stopServices: boolean;
+  /** Undefined: the operator hasn't chosen. */
+  readonly stopServices: boolean | undefined;
 }
 
 /** The error for a machine that must be left alone. `what` continues "The machine". */
@@ -48,6 +49,12 @@ export function checkRemovable(host: Survey, request: Request): void {
     throw refusal(
       `The services on ${name} are child processes of the agent, and can't run without it`,
       'To stop them, add --stop-services.',
+    );
+  // Neither is a safe default: one ends traffic, and the other leaves passwords and keys on a host that nobody manages.
+  if (stopServices === undefined && (host.has('services') || node?.services.length))
+    throw refusal(
+      `${name} still runs services`,
+      'To stop them and delete their secrets and keys from the host, add --stop-services. To let them run without Shoal, add --keep-services.',
     );
   if (stopServices && node?.needsUpgrade === 'agent')
     throw refusal(

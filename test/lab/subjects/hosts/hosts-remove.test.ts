@@ -9,12 +9,23 @@ import { createOperator, enableSsh, fingerprintOf, trustHosts } from '../../mach
 
 const spec = `
 cluster: shoal
+create: { certificates: { inner: { hosts: [shop.internal] } } }
 rollout: { gate: { observe: 0s } }
 services:
   shop:
     blueprint: nginx
     nodes: [web1, web2]
     params: { port: 8080, body: served }
+  spare:
+    blueprint: haproxy
+    nodes: [web2]
+    needs: [shop]
+    params:
+      listenPort: 8081
+      tlsCertificate: { secret: cert }
+      tlsKey: { secret: key }
+      sites: [{ hosts: [shop.internal], tls: { certificate: inner }, backend: shop }]
+      backends: { shop: { service: shop, port: 8080 } }
   edge:
     blueprint: haproxy
     nodes: [lb1]
@@ -80,7 +91,10 @@ t.teardown(() => cluster?.destroy());
 t.test('nothing is removed without the right machine, rights and confirmation', async (t) => {
   const { lab, controller } = cluster;
   t.match(await remove('web1 --ssh lb1 --yes'), 'is the node lb1');
-  t.match(await remove('web1'), 'add --yes');
+  t.match(await remove('web1 --keep-services'), 'add --yes');
+  const undecided = await remove('web1 --yes');
+  t.comment(undecided);
+  t.match(undecided, /web1 still runs services.*--stop-services.*--keep-services/s);
   await lab.host('bare').exec('mv /usr/bin/sudo /usr/bin/sudo.off');
   await lab.host('lb1').exec('mv /etc/sudoers.d/ops /root');
   const refused = await remove('bare lb1 web2 --user ops --sudo-password-file /root/password --yes');
@@ -115,8 +129,15 @@ t.test('a removed host has the files, users and units that it had before', async
   t.match(await remove('bare --yes'), /already removed.*\nexit 0$/);
 });
 
-t.test('--stop-services stops and disables them', async (t) => {
+t.test('--stop-services stops and disables them, and deletes their keys', async (t) => {
   const web2 = cluster.lab.host('web2');
+  const keys = async () =>
+    (
+      await web2.exec(
+        "grep -rlsE '^-----BEGIN [A-Z ]*PRIVATE KEY' /etc /var/lib /run --exclude-dir=ssh --exclude-dir=private -D skip; true",
+      )
+    ).stdout;
+  t.match(await keys(), /\/etc\/ssl\/shoal\/.*\/services\/spare\/tls.pem/s);
   const output = await remove(`web2 --stop-services --yes --fingerprint ${await fingerprintOf(web2)}`);
   t.comment(output);
   const members = () => cluster.lab.host('lb1').read('/etc/haproxy/shoal-members.cfg');
@@ -125,6 +146,7 @@ t.test('--stop-services stops and disables them', async (t) => {
     timeoutMs: 120_000,
   });
   t.match(output, /stopped nginx.service.*exit 0$/s);
+  t.equal(await keys(), '');
   t.equal(
     (await web2.exec('systemctl is-active nginx; systemctl is-enabled nginx; true')).stdout,
     'inactive\ndisabled\n',
@@ -142,7 +164,7 @@ t.test('services keep serving, also after a restart and a reboot, and a controll
   await lab.waitFor(settled, { what: 'the nodes to settle', ...patient });
   const running = await pids();
   const output = await remove(
-    'web1 lb1 hub --file /root/hosts --user ops --sudo-password-file /root/password --yes',
+    'web1 lb1 hub --file /root/hosts --user ops --sudo-password-file /root/password --keep-services --yes',
   );
   t.comment(output);
   t.match(output, /hub: removed. Nothing.*\/var\/lib\/shoal\/agent\/services\n.*exit 0$/s);

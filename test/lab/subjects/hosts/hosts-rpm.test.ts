@@ -162,7 +162,7 @@ t.test("nginx serves behind HAProxy with Red Hat's users and units, and both rel
 });
 
 t.test('a removed host keeps serving, and only its services keep their files', async (t) => {
-  await cluster.shoal(['host', 'remove', 'el', '--ssh', 'ops@el', '--yes'], slow);
+  await cluster.shoal(['host', 'remove', 'el', '--ssh', 'ops@el', '--keep-services', '--yes'], slow);
   t.equal(await versions('shoal*'), '');
   const others = (await leftovers()).split('\n').filter((path) => !/nginx|haproxy/.test(path));
   t.strictSame(others, ['/var/lib/shoal']);

@@ -287,7 +287,7 @@ async function addOrRemoveHost({ operator }: Context): Promise<void> {
   if (!isNode) await operator.shoal('host add extra');
   operator.desired.hasExtra = !isNode;
   await operator.deploy();
-  if (isNode) await operator.shoal('host remove extra --yes');
+  if (isNode) await operator.shoal('host remove extra --keep-services --yes');
 }
 
 /** Packages of this checkout, under a higher version. */

@@ -2,17 +2,19 @@ import { rm } from 'node:fs/promises';
 import { deleteCopies } from '../adopt/keep-original.js';
 import type { HostAccess } from '../context/host-access.js';
 import { statOf } from '../files/disk.js';
+import type { ServiceInForce } from '../model/state.js';
 import { secretPaths } from './written-files.js';
 
 /**
  * Deletes the files with secrets that Shoal wrote for services that are no longer in force, and their copies. Files that
  * another service uses stay. Call this between revisions, because a rollback needs the files. Safe to repeat.
+ * `services`: those that count as in force.
  */
-export async function deleteSecretFiles({
-  state,
-  paths,
-}: Pick<HostAccess, 'state' | 'paths'>): Promise<void> {
-  const { services, written: before = {} } = state.current;
+export async function deleteSecretFiles(
+  { state, paths }: Pick<HostAccess, 'state' | 'paths'>,
+  services: readonly ServiceInForce[] = state.current.services,
+): Promise<void> {
+  const { written: before = {} } = state.current;
   const isUsed = (path: string) => services.some(({ name, files }) => before[name]?.[path] ?? files[path]);
   for (const [service, files] of Object.entries(before)) {
     const secret = secretPaths(before, service);

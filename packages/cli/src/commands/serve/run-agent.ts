@@ -32,9 +32,14 @@ export function addAgentCommand(program: Command): void {
     .description(
       'Stop and disable the services that Shoal runs on this host. Use it before you uninstall Shoal, and stop the agent first.',
     )
-    .action(async (flags: RunFlags) => {
+    .option(
+      '--delete-secrets',
+      'Also delete the files with secrets and private keys that Shoal wrote for them',
+    )
+    .action(async (flags: RunFlags & { deleteSecrets?: boolean }) => {
       const { stopServices } = await import('@shoal/agent');
-      for (const unit of await stopServices(runOptions(flags))) process.stdout.write(`stopped ${unit}\n`);
+      for (const unit of await stopServices(runOptions(flags), flags.deleteSecrets))
+        process.stdout.write(`stopped ${unit}\n`);
     });
   addRunFlags(agent.command('trim-logs'), '/etc/shoal/agent.yaml')
     .description("Trim the services' log files to their size limit while the agent is stopped")

@@ -2,7 +2,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { ShoalError } from '@shoal/common';
 import { listed } from '@shoal/common/words';
 import type { PlannedRemoval, RemovalCluster, RemovalResult } from '@shoal/hosts/remove';
-import type { Command } from 'commander';
+import { type Command, Option } from 'commander';
 import type { ControllerClient } from '../../client/client.js';
 import { withConnections } from '../../tasks/hosts/connect.js';
 import { type HostOptions, targetsOf, withHostOptions } from '../../tasks/hosts/options.js';
@@ -13,6 +13,7 @@ import { waitUntilDrained } from '../fleet/drain.js';
 
 interface Flags extends HostOptions {
   readonly stopServices?: boolean;
+  readonly keepServices?: boolean;
   readonly keepGossipKey?: boolean;
   readonly yes?: boolean;
 }
@@ -24,9 +25,18 @@ const longestWaitMs = 30_000;
 export function addHostRemoveCommand(host: Command): void {
   withHostOptions(host.command('remove'))
     .description(
-      'Remove nodes from the cluster and uninstall Shoal from their hosts. Their services keep running',
+      'Remove nodes from the cluster and uninstall Shoal from their hosts. A host with services needs --stop-services or --keep-services',
     )
-    .option('--stop-services', 'Also drain, stop and disable the services; their packages and files stay')
+    .option(
+      '--stop-services',
+      'Drain, stop and disable the services, and delete their secrets and keys; their data stays',
+    )
+    .addOption(
+      new Option(
+        '--keep-services',
+        'Let the services keep running; their secrets and keys stay on the host',
+      ).conflicts('stopServices'),
+    )
     .option('--keep-gossip-key', "Don't replace the gossip key")
     .option('-y, --yes', "Don't ask for confirmation; this doesn't confirm host keys")
     .action(action(remove));
@@ -49,7 +59,7 @@ async function remove(context: CommandContext, names: string[], flags: Flags): P
           flags,
           targets.map(({ name }) => name),
         ),
-        stopServices: flags.stopServices === true,
+        stopServices: flags.keepServices ? false : flags.stopServices,
         signal: context.interrupted,
         onProgress: (host, text) => context.progress(() => `${host}: ${printable(text)}\n`),
         async confirm(planned) {
@@ -69,7 +79,7 @@ async function remove(context: CommandContext, names: string[], flags: Flags): P
       }),
     );
   });
-  context.show(results, () => results.map((result) => resultText(result, context.paint)).join(''));
+  context.show(results, () => results.map((result) => resultText(result, flags, context.paint)).join(''));
   const failed = results.filter(({ error }) => error !== undefined).map(({ host }) => host);
   if (failed.length === 0) return;
   const isGone = results.some(({ error }) => error?.reason === 'ssh-unreachable');
@@ -130,7 +140,9 @@ async function clusterOf(
 
 function planText({ target, node, hasController }: PlannedRemoval, { stopServices }: Flags): string {
   const services = printable(node?.services.map(({ service }) => service).join(', ') ?? '');
-  const fate = stopServices ? 'be stopped' : "keep running, but leave the cluster's load balancers";
+  const fate = stopServices
+    ? 'be stopped, and their secrets and keys deleted'
+    : "keep running with their secrets and keys, but leave the cluster's load balancers";
   return [
     node === undefined
       ? `${target.name} isn't a node. What is left of Shoal will be removed.`
@@ -140,10 +152,15 @@ function planText({ target, node, hasController }: PlannedRemoval, { stopService
   ].join(' ');
 }
 
-function resultText({ host, outcome, kept, error }: RemovalResult, paint: Palette): string {
+function resultText(
+  { host, outcome, kept, error }: RemovalResult,
+  { keepServices }: Flags,
+  paint: Palette,
+): string {
   if (error !== undefined)
     return `${host}: ${paint.bad('failed')}. ${printable(error.message)}\n${error.hint === undefined ? '' : `  ${printable(error.hint)}\n`}`;
   const start = `${host}: ${paint.good(outcome === 'removed' ? 'removed' : 'already removed')}.`;
   if (kept.length === 0) return `${start} Nothing of the agent is left.\n`;
-  return `${start} Kept, because services may need them:\n${kept.map((path) => `  ${printable(path)}\n`).join('')}`;
+  const why = keepServices ? 'Kept, because services may need them' : 'These files of its services are left';
+  return `${start} ${why}:\n${kept.map((path) => `  ${printable(path)}\n`).join('')}`;
 }

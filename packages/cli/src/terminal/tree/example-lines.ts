@@ -164,7 +164,7 @@ shoal host add web-5 web-6 --user ops
 shoal host add --file hosts.csv
 shoal host check web-4 --ssh ops@10.0.0.4
 shoal host adopt web-4 nginx
-shoal host remove web-4 --user ops
+shoal host remove web-4 --user ops --stop-services
 shoal token create --uses 3 # Let three hosts join
 shoal token ls
 shoal token revoke 3f9a1c2e
