@@ -20,7 +20,7 @@ const tcp = [{ listenPort: 5432, backend, routes: [{ hosts: ['db.example'], back
 const provider = {
   issuer: 'https://id.example',
   clientId: 'a',
-  clientSecret: 'a-secret',
+  clientSecret: { secret: 'sso' },
   emailDomains: ['*'],
 };
 const balancers = {
@@ -42,6 +42,7 @@ test('the table of routes for large, old and shared load balancers', {
   const { controller, rollOut } = await twoSites(t);
   for (const files of oldBlueprintFiles('nginx-lb@1.2.0'))
     await controller.parts.library.add(files, { name: 'ann', role: 'admin', door: 'grpc' });
+  await controller.parts.secrets.set('sso', 'a-secret', { name: 'ann', role: 'admin', door: 'grpc' });
   await rollOut(
     specWith(({ services }) => Object.assign(services, balancers)),
     'hold',

@@ -1,6 +1,6 @@
 import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { readdir, readFile, rm, stat, truncate, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
@@ -106,4 +106,26 @@ t.test("a new installation's empty cluster is replaced while it runs", async (t)
     backup: { lastGoodAt: Number },
     notices: { length: 0 },
   });
+});
+
+t.test("a restore doesn't revive a revoked API token", async (t) => {
+  const [kept, revoked] = ['kept', 'revoked'].map((name) => shoal(`api-token create ${name}`).stdout.trim());
+  const whoIs = (token = '') => {
+    const env = { SHOAL_TOKEN: token, SHOAL_SERVER: JSON.parse(readFileSync(credentials, 'utf8')).server };
+    return spawnSync(process.execPath, [programFile(), 'whoami'], { env, encoding: 'utf8' });
+  };
+  shoal('backup --output tokens.age');
+  await writeFile(join(cwd, 'key'), shoal('backup key').stdout);
+  shoal('api-token revoke revoked');
+  t.match(
+    shoal('restore tokens.age --key key --config controller.yaml --yes').stdout,
+    'API tokens are suspended',
+  );
+  t.match(shoal('status').stdout, 'API tokens from a backup are suspended: kept, revoked');
+  t.equal(shoal('api-token resume kept').stdout, 'kept is active\n');
+  await stop();
+  await rm(credentials);
+  stop = await runController();
+  t.match(whoIs(kept), { status: 0, stdout: 'token:kept' });
+  t.match(whoIs(revoked).stderr, 'The API token revoked is suspended, because a backup was restored');
 });

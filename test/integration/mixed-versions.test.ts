@@ -40,6 +40,8 @@ async function createCluster(t: Test) {
   const node = async (name = 'node1') => JSON.parse(await shoal('node', 'show', name, '--json')) as NodeView;
   return {
     directory,
+    network,
+    credentials,
     roles,
     shoal,
     node,
@@ -232,5 +234,55 @@ t.test(
     t.equal(await answer(8080), 'one');
     await runAgent(1, current);
     await waitFor('the change', async () => (await answer(8080)) === 'two');
+  },
+);
+
+t.test(
+  "a cluster of the last release with a plain password, and a former admin's token",
+  { skip },
+  async (t) => {
+    const { network, credentials, shoal, runController, apply } = await createCluster(t);
+    const send = (path: string, headers: object, body?: object) =>
+      fetch(`http://${network}.9:9897/api/v1/${path}`, {
+        headers: { 'content-type': 'application/json', 'x-shoal-csrf': '1', connection: 'close', ...headers },
+        ...(body && { method: 'POST', body: JSON.stringify(body) }),
+      });
+    const tokenOf = async (name: string) => {
+      const password = 'seven herrings in a row';
+      const { url } = JSON.parse(await shoal('user', 'add', name, '--role', 'admin', '--json'));
+      await send('invitation', {}, { token: new URL(url).hash.slice(1), password });
+      const cookie = (await send('login', {}, { name, password })).headers.getSetCookie()[0]?.split(';')[0];
+      const created = await send('api-tokens', { cookie }, { name: `of-${name}`, role: 'viewer' });
+      return { authorization: `Bearer ${((await created.json()) as { token: string }).token}` };
+    };
+    const registry = { username: 'u', password: 'plain-Pa55word' };
+    const box = {
+      blueprint: 'container',
+      nodes: 'all',
+      params: { image: `registry.invalid/a@sha256:${'a'.repeat(64)}`, registry },
+    };
+    await runController(await releasedProgram(releasedCommits['0.4.0']));
+    const [ann, bob] = [await tokenOf('ann'), await tokenOf('bob'), await tokenOf('cleo')];
+    await shoal('user', 'rm', 'bob', '--yes');
+    await apply({ services: { box } });
+    t.match(await (await send('revision', bob)).text(), registry.password, 'that release leaks both');
+    const { stdout } = await promisify(execFile)(process.execPath, [
+      current,
+      'upgrade',
+      'check',
+      ...credentials,
+    ]);
+    t.comment(stdout);
+    t.match(stdout, /suspended-tokens: .*of-bob\..*plain-secrets: .*box/s);
+
+    await runController(current);
+    t.match(await (await send('revision', bob)).text(), 'api-token-suspended');
+    const shown = await (await send('revision', ann)).text();
+    t.match(shown, '[secret in plain text]');
+    t.notMatch(shown, registry.password);
+    await t.resolves(apply({ services: { box, web: gateway(8080, 'one', 'all') } }));
+    registry.password = 'another-Pa55word';
+    await t.rejects(apply({ services: { box } }), /registry.password: a secret can't be plain text/);
+    t.match(await shoal('user', 'disable', 'ann'), 'Their API token of-ann is suspended');
   },
 );

@@ -1,9 +1,10 @@
 import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { until } from '@shoal/common/testing/until';
 import t, { type Test } from 'tap';
 import type { Actor } from '../base/callers/actor.js';
 import { admin, agents, blueprint, ended, fixture, start } from '../controller.test.support.js';
-import { callerOf } from '../safety.test.support.js';
+import type { Call } from '../safety.test.support.js';
 
 const viewer: Actor = { name: 'vera', role: 'viewer', door: 'grpc' };
 const operator: Actor = { name: 'otto', role: 'operator', door: 'grpc' };
@@ -21,7 +22,8 @@ const refused = (place: string) => ({
 /** A cluster whose revision 3 has a plain password. Revision 1 is from before `db` existed. */
 async function withPlainPassword(t: Test) {
   const directory = fixture(t);
-  const parameter = 'parameters:\n  password: {type: string, description: a password, secret: true}';
+  const parameter =
+    'parameters:\n  password: {type: string, description: a password, secret: true, default: ""}';
   await mkdir(join(directory, 'blueprints/db'));
   await writeFile(
     join(directory, 'blueprints/db/blueprint.yaml'),
@@ -29,13 +31,20 @@ async function withPlainPassword(t: Test) {
   );
   const controller = await start(t, directory);
   const [agent] = await agents(t, controller, ['a']);
-  const call = callerOf(controller);
+  const call: Call = (actor, name, input) =>
+    controller.parts.operations().call(name, input, actor, new AbortController().signal) as never;
   const apply = async (spec: string) =>
     ended(controller, (await call(admin, 'spec.apply', { spec })).revision);
   await apply(specOf('').replace(/ {2}db: .*\n/, ''));
   await apply(specOf('').replace('password: ', ''));
   // Like a release before 0.5.0, this commits the text without today's checks.
-  const change = { spec: specOf(old), file: 'cluster.yaml', reason: '', basedOn: 2, together: { writes: [] } };
+  const change = {
+    spec: specOf(old),
+    file: 'cluster.yaml',
+    reason: '',
+    basedOn: 2,
+    together: { writes: [] },
+  };
   await ended(controller, await controller.parts.specChanges.amend(change, admin));
   return { controller, agent, call, apply };
 }
@@ -79,8 +88,8 @@ t.test('one that the cluster has stays through other changes, and can be rolled 
   await apply(specOf('{ secret: db }', 'two'));
   await t.rejects(apply(specOf(old, 'three')), refused('db.params.password'));
   await t.resolves(call(admin, 'spec.plan', { spec: specOf(old, 'two') }), 'an earlier text is a rollback');
-  for (const services of [['db'], []]) {
-    await ended(controller, (await call(admin, 'spec.restore', { revision: 3, services })).revision);
+  for (const only of [{ services: ['db'] }, {}]) {
+    await ended(controller, (await call(admin, 'spec.restore', { revision: 3, ...only })).revision);
     t.match(await call(admin, 'revision.get', {}), { status: 'active', spec: old });
     await apply(specOf('{ secret: db }', 'two'));
   }
@@ -113,4 +122,20 @@ t.test('viewers read it in no spec, diff or plan, and operators still do', async
   });
   const { spec } = await call(viewer, 'revision.get', {});
   await t.rejects(call(operator, 'spec.apply', { spec }), /db.params.password: this isn't the real value/);
+});
+
+t.test("viewers don't read it in a node's drift either", async (t) => {
+  const { agent, call } = await withPlainPassword(t);
+  const found = [
+    { service: 'db', step: 'conf', difference: `+password ${old}`, policy: 'report', state: 'left' },
+  ];
+  agent?.sendReport({ drifts: { found } });
+  const shownTo = async (actor: Actor) => (await call(actor, 'drift.list', {})).drifts[0]?.difference;
+  t.equal(await until('the drift', () => shownTo(operator)), `+password ${old}`);
+  t.equal(await shownTo(viewer), '+password [secret in plain text]');
+  t.notMatch(JSON.stringify(await call(viewer, 'node.get', { name: 'a' })), old);
+  await t.rejects(call(viewer, 'revision.get', { number: 9 }), {
+    name: 'ShoalError',
+    reason: 'revision-unknown',
+  });
 });

@@ -1,4 +1,5 @@
 import {
+  memoizeLast,
   plainSecretValues,
   type RevisionDetail,
   type RevisionDiff,
@@ -21,6 +22,9 @@ export interface ViewerFilterDeps {
 const quotingFields = new Set(
   'detail difference fields line message output parts problem refused text'.split(' '),
 );
+
+/** A stream asks for each of its lines. */
+const hiderFor = memoizeLast((json: string) => secretHider(new Set(JSON.parse(json))));
 
 /**
  * An operation's answer or error, as the caller may see it. Specs from before 0.5.0 can have secrets as plain text. Agents
@@ -57,7 +61,7 @@ export async function filterForViewers(
     contents.map(asWritten).flatMap(({ spec, blueprints }) => [...plainSecretValues(spec, blueprints)]),
   );
   if (values.size === 0) return result;
-  const hide = secretHider(values);
+  const hide = hiderFor(JSON.stringify([...values]));
   return isError ? ShoalError.fromJson(hiddenIn(result.toJSON(), hide)) : hiddenIn(result, hide);
 }
 

@@ -24,6 +24,7 @@ const until = <T>(what: string, find: () => Promise<T>) =>
   lab.waitFor(find, { what, timeoutMs: 90_000, intervalMs: 1000 });
 
 const { username, password, ca, push } = await startRegistry(box);
+await cluster.shoal(['secret', 'set', 'registry'], { input: password });
 const { name: image } = await push(await buildImage({ version: '1' }), 'web:1');
 const call = (address: string, options = {}) => ({ address, via: 'proxy', ...options });
 const application = (nodes: string[], port: number, program: string, environment = {}) => ({
@@ -52,7 +53,12 @@ const services: Record<string, object | undefined> = {
     blueprint: 'container',
     nodes: ['box'],
     params: {
-      ...{ image, registry: { username, password, ca }, network: 'bridge', port: 8080 },
+      ...{
+        image,
+        registry: { username, password: { secret: 'registry' }, ca },
+        network: 'bridge',
+        port: 8080,
+      },
       ...{ entrypoint: ['/bin/busybox'], command: ['sh', '-c', 'exec /bin/web'] },
       environment: {
         API_HOST: { host: 'api', via: 'proxy' },

@@ -34,6 +34,7 @@ export interface RoutesDemo {
   spec(params: Params, appParams?: Params): Spec;
   /** Writes the spec to a file, and runs `shoal ARGS FILE`. */
   withSpec(spec: Spec, ...args: string[]): Promise<Outcome>;
+  setSecret(name: string, value: string): Promise<void>;
   shoal(...args: string[]): Promise<Outcome>;
   /** Sends it on a new connection. The line is empty if there is no answer. */
   send(balancer: Balancer, request: RawRequest): Promise<Head>;
@@ -133,6 +134,10 @@ export async function startRoutesDemo(t: Test, network: string): Promise<RoutesD
     async withSpec(spec, ...args) {
       await writeFile(join(cwd, 'spec.yaml'), stringify(spec));
       return await shoal(cwd, ...args, 'spec.yaml');
+    },
+    async setSecret(name, value) {
+      await writeFile(join(cwd, 'secret'), value);
+      await shoal(cwd, 'secret', 'set', name, '--file', 'secret');
     },
     shoal: (...args) => shoal(cwd, ...args),
     send: (balancer, request) => send(`${network}.${balancers.indexOf(balancer) + 1}`, request, identity),

@@ -32,7 +32,7 @@ const seed = Number(process.env['SHOAL_LAB_SEED'] ?? 862269125);
 const total = 10_000;
 const network = await ownNetwork('127.145');
 const office = [`${network}.${clients.office}`];
-const passwords = { ops: password };
+const passwords = { ops: { secret: 'ops' } };
 
 /** The ports of the backends. `app` and `docs` are a service of the cluster. */
 const ports = {
@@ -201,6 +201,7 @@ t.test(
       });
     }
     const demo = await startRoutesDemo(t, network);
+    await demo.setSecret('ops', password);
     const spec = { ...demo.spec(paramsWith(demo.pem)), rollout: { gate: { observe: '0s' } } };
     const applied = await demo.withSpec(spec, 'apply');
     if (!t.equal(applied.code, 0, 'the spec is applied', { stderr: applied.stderr })) return;

@@ -18,7 +18,7 @@ const pages = [
   'shop.example/',
   'shop.example/admin/users',
 ];
-const passwords = { ops: 'a-password-for-tests' };
+const passwords = { ops: { secret: 'ops' } };
 
 t.test(
   'intended changes pass under traffic, and faults beside them fail',
@@ -33,6 +33,7 @@ t.test(
     );
     await server(9003, () => '500');
     const demo = await startRoutesDemo(t, network);
+    await demo.setSecret('ops', 'a-password-for-tests');
     const at = (port: number): Params => ({ servers: [{ address: `${network}.3:${port}` }] });
     const specWith = (routes: readonly Params[], shop = 'shop'): Spec => ({
       ...demo.spec({

@@ -115,7 +115,8 @@ t.test('the references replace no proxy that a service already has', { bail: tru
   await cluster.shoal(['secret', 'set', 'db-password'], { input: `it's "p@ss:w/örd" +?#&=100%` });
   const pushing = startRegistry(box).then(async ({ push, username, password, ca }) => {
     const { name } = await push(await buildImage({ version: '1' }), 'web:1');
-    return { image: name, registry: { username, password, ca } };
+    await cluster.shoal(['secret', 'set', 'registry'], { input: password });
+    return { image: name, registry: { username, password: { secret: 'registry' }, ca } };
   });
   const [source] = await Promise.all([pushing, apply({})]);
   const before = await app.mainPid('shoal-proxy-shop_db');

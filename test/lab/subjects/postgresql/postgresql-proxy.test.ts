@@ -34,6 +34,7 @@ const until = <T>(what: string, find: () => Promise<T>) =>
   lab.waitFor(find, { what, timeoutMs: 180_000, intervalMs: 1000 });
 
 const { username, password, ca, push } = await startRegistry(box);
+await cluster.shoal(['secret', 'set', 'registry'], { input: password });
 const { name: image } = await push(await buildImage({ version: '1' }), 'web:1');
 const program = readFileSync(
   join(import.meta.dirname, '../../../../lab/subjects/postgresql/pooled-app.py'),
@@ -62,7 +63,7 @@ const container = (network: string) => ({
   blueprint: 'container',
   nodes: ['box'],
   params: {
-    ...{ image, registry: { username, password, ca }, network, port: 8080 },
+    ...{ image, registry: { username, password: { secret: 'registry' }, ca }, network, port: 8080 },
     entrypoint: ['/bin/busybox'],
     command: ['sh', '-c', 'exec /bin/web'],
     environment: { DB_HOST: { host: 'db', via: 'proxy' } },

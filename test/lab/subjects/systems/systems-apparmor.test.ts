@@ -12,6 +12,7 @@ const cluster = await createCluster({
   layers: { confined: layer, plain: layer },
 });
 t.teardown(() => cluster.destroy());
+await cluster.shoal(['secret', 'set', 'reader'], { input: 'for-the-reader' });
 const { lab } = cluster;
 const [host, plain] = [lab.host('confined'), lab.host('plain')];
 const shell = async (script: string) => (await host.exec(script, { timeoutMs: 180_000 })).stdout.trim();
@@ -69,7 +70,7 @@ function apply(...names: ('one' | 'two')[]) {
   });
   const services = {
     one: service('one', ['confined', 'plain'], {
-      readerPassword: 'reader',
+      readerPassword: { secret: 'reader' },
       memberOf: true,
       passwordPolicy: { maxFailures: 5 },
     }),
@@ -145,7 +146,7 @@ await t.test('the rules cover what slapd opens for logins, replication and a new
     what: 'replication',
     timeoutMs: 120_000,
   });
-  for (const login of ['-D cn=a,o=lab -w word', '-D cn=reader -w reader'])
+  for (const login of ['-D cn=a,o=lab -w word', '-D cn=reader -w for-the-reader'])
     await shell(`LDAPTLS_REQCERT=never ldapwhoami -x -H ldaps://${host.address} ${login}`);
   const reads = () => shell("grep -c '<slapd>.*node.pem' /var/traces/slapd");
   const before = await reads();

@@ -1,8 +1,8 @@
-import { parseSpecAsync, ShoalError, type UpgradeStep } from '@shoal/common';
+import { paramLayers, parseSpecAsync, plainSecrets, ShoalError, type UpgradeStep } from '@shoal/common';
 import type { ControllerClient } from '../../client/client.js';
 import { clusterSteps, skippedRelease } from './cluster-steps.js';
 
-/** For a cluster that has no spec yet. */
+/** For a cluster that has no spec yet, or a blueprint that only revisions have. */
 function absent(thrown: unknown): undefined {
   if (ShoalError.from(thrown).code !== 'not_found') throw thrown;
 }
@@ -33,6 +33,15 @@ export async function checkCluster(client: ControllerClient): Promise<UpgradeSte
         return definition ? { service, definition, blueprint, version } : [];
       }),
     );
+  const withPlainSecrets: string[] = [];
+  for (const { name, version, usedBy } of blueprints.filter((one) => one.usedBy.length > 0)) {
+    const found = await client.call('blueprint.get', { name: `${name}@${version}` }).catch(absent);
+    for (const [service, definition] of definitions) {
+      const layers = usedBy.includes(service) ? paramLayers(definition) : [];
+      if (found && layers.some(({ params }) => plainSecrets(found.blueprint, params).length > 0))
+        withPlainSecrets.push(service);
+    }
+  }
   const receivers = alerts.fixed['receivers'] ?? alerts.settings['receivers'];
   return clusterSteps({
     spec,
@@ -44,6 +53,7 @@ export async function checkCluster(client: ControllerClient): Promise<UpgradeSte
     orphanedTokens: notices.flatMap(({ code, subject }) =>
       code === 'api-token-orphaned' ? subject.name.replace(/^token:/, '') : [],
     ),
+    withPlainSecrets,
     hasJoinToken: tokens.some((token) => token.state === 'active' && token.for === undefined),
     hasAlertReceivers: Array.isArray(receivers) && receivers.length > 0,
   });

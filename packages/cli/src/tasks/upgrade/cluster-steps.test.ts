@@ -24,6 +24,7 @@ function stepsOf(services: Record<string, Params>, more: Partial<ClusterFacts> =
     hasJoinToken: false,
     hasAlertReceivers: false,
     orphanedTokens: [],
+    withPlainSecrets: [],
     stopped: [],
     drifted: [],
     ...more,
@@ -128,6 +129,7 @@ t.test('an older controller is told which release to go through', (t) => {
   t.end();
 });
 
-t.test('the API tokens of former admins are named before they stop working', async (t) => {
+t.test('the API tokens of former admins are named, and the services with plain passwords', async (t) => {
   t.same(stepsOf({}, { orphanedTokens: ['ci'] }), ['suspended-tokens: ']);
+  t.same(stepsOf({}, { withPlainSecrets: ['db'] }), ['plain-secrets: db']);
 });

@@ -26,6 +26,8 @@ export interface ClusterFacts {
   readonly hasAlertReceivers: boolean;
   /** The API tokens that a former admin has issued. */
   readonly orphanedTokens: readonly string[];
+  /** The services that have plain text in a secret parameter. */
+  readonly withPlainSecrets: readonly string[];
   /** The services that an operator has stopped on a node. */
   readonly stopped: readonly string[];
   /** The services that were changed by hand on a node. */
@@ -98,6 +100,12 @@ function suspendedTokens({ orphanedTokens }: ClusterFacts): UpgradeStep[] {
   return orphanedTokens.length === 0 ? [] : [{ name: 'suspended-tokens', services: [], text, stops: false }];
 }
 
+function plainSecretSteps({ withPlainSecrets: services }: ClusterFacts): UpgradeStep[] {
+  const text =
+    'The spec has passwords or keys as plain text, which viewers could read until now. They keep working, but a new or changed one must be a secret. Change them, and write { secret: NAME }';
+  return services.length === 0 ? [] : [{ name: 'plain-secrets', services, text, stops: false }];
+}
+
 function stoppedServices({ stopped }: ClusterFacts): UpgradeStep[] {
   const text =
     'A deploy or apply that only reaches stopped instances now exits with 5. Its release is still installed';
@@ -121,6 +129,7 @@ export function clusterSteps(facts: ClusterFacts): UpgradeStep[] {
     ...(facts.hasJoinToken ? [newHosts] : []),
     ...(facts.hasAlertReceivers ? [moreAlerts] : []),
     ...suspendedTokens(facts),
+    ...plainSecretSteps(facts),
     ...stoppedServices(facts),
     ...driftedServices(facts),
     ...updateSteps(facts.builtin),

@@ -21,7 +21,6 @@ services:
         password: >-
           sesame
           three
-  copy: { extends: cache, nodes: [b] }
   db:
     blueprint: postgresql
     nodes: [a]
