@@ -1,4 +1,4 @@
-import { kindOf, resolveEachLayer } from '@shoal/common';
+import { kindOf, memoizeByIdentity, resolveEachLayer } from '@shoal/common';
 import type { RevisionContent } from '../../records/manifests/manifests.js';
 
 type Content = Pick<RevisionContent, 'spec' | 'blueprints'>;
@@ -26,13 +26,14 @@ function postgresqlServices({ spec, blueprints }: Content) {
   });
 }
 
-/** The names of the services that can have databases. */
-export function databaseServices({ spec, blueprints }: Content): string[] {
-  return Object.entries(spec.services).flatMap(([name, service]) => {
-    const blueprint = blueprints.get(service.blueprint);
-    return blueprint && kindOf(blueprint) === 'sql-database' ? name : [];
-  });
-}
+/** The names of the services that can have databases. They are asked for all the time, for each revision in use. */
+export const databaseServices: (content: Content) => readonly string[] = memoizeByIdentity(
+  ({ spec, blueprints }) =>
+    Object.entries(spec.services).flatMap(([name, service]) => {
+      const blueprint = blueprints.get(service.blueprint);
+      return blueprint && kindOf(blueprint) === 'sql-database' ? name : [];
+    }),
+);
 
 /** All that a spec lists. */
 export function databasesIn(content: Content): Database[] {

@@ -1,4 +1,12 @@
-import { createNotice, isChecksum, type Logger, type Notice, SerialQueue, uploadUses } from '@shoal/common';
+import {
+  createNotice,
+  isChecksum,
+  type Logger,
+  memoizeByIdentity,
+  type Notice,
+  SerialQueue,
+  uploadUses,
+} from '@shoal/common';
 import { byController } from '../../base/callers/actor.js';
 import type { Roster } from '../../base/roster/roster.js';
 import { auditWrite } from '../../records/audit/audit.js';
@@ -11,6 +19,9 @@ const syncEveryMs = 60_000;
 /** Not at the start: after a restored backup, nodes must first report the revisions that it lacks. */
 const cleanEveryMs = 3_600_000;
 const keepUnfinishedMs = 24 * 3_600_000;
+
+/** Each status asks for those of all revisions in use, and a queue can hold a hundred. */
+const usesIn = memoizeByIdentity(uploadUses);
 
 export interface UploadKeeperDeps extends UploadsDeps {
   readonly roster?: Pick<Roster, 'onChange'> | undefined;
@@ -64,7 +75,7 @@ export class UploadKeeper {
 
   /** One for each service whose release the leader lacks. */
   async notices(): Promise<Notice[]> {
-    const uses = (await this.#deps.revisionsInUse()).flatMap(uploadUses);
+    const uses = (await this.#deps.revisionsInUse()).flatMap(usesIn);
     const files = uses.length === 0 ? [] : await this.#deps.uploadReplicas.local.list();
     const missing = uses.filter(({ sha256 }) => !files.some(({ file }) => file === sha256));
     return [...new Set(missing.map(({ service }) => service))].map((name) =>

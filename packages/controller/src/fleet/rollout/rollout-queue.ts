@@ -16,11 +16,23 @@ export interface RolloutQueueDeps {
   readonly clocks: () => ClockReading;
 }
 
+/**
+ * The queued rollouts whose answer can't have changed since `judged`. Their turn only depends on the other rollouts, and
+ * not on those that were queued after them.
+ */
+function stillWaiting(judged: readonly RolloutState[], current: readonly RolloutState[]): Set<RolloutState> {
+  const isSame = judged.every((one, index) => one === current[index]);
+  const isOnlyLonger = isSame && current.slice(judged.length).every(({ queued }) => queued);
+  return new Set(isOnlyLonger ? judged.filter(({ queued }) => queued) : []);
+}
+
 /** Does what follows when a rollout ends or waits: starts queued ones, and corrects the spec. */
 export class RolloutQueue {
   readonly #deps: RolloutQueueDeps;
   /** The rollouts' statuses when the spec was last looked at. */
   #corrected = '';
+  /** The rollouts as they were when the queued ones last got their answer. */
+  #judged: readonly RolloutState[] = [];
 
   constructor(deps: RolloutQueueDeps) {
     this.#deps = deps;
@@ -29,12 +41,15 @@ export class RolloutQueue {
   /** Must be called within the queue of commits. Returns whether a rollout has started, continued or failed. */
   async advance(): Promise<boolean> {
     const { rollouts } = this.#deps;
+    const { current } = rollouts;
+    const waiting = stillWaiting(this.#judged, current);
     let hasChanged = false;
     for (const { revision } of rollouts.running) {
       const state = rollouts.find(revision);
-      if (state?.status !== 'running') continue;
+      if (state?.status !== 'running' || waiting.has(state)) continue;
       if (await (state.queued ? this.#admit(state) : this.#continue(state))) hasChanged = true;
     }
+    this.#judged = current;
     await this.#correctSpec();
     return hasChanged;
   }

@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { Spec } from '@shoal/common';
-import { dependenciesOf, groupBy, type ShoalError, serviceHash } from '@shoal/common';
+import { dependenciesOf, groupBy, runsOn, type ShoalError, serviceHash } from '@shoal/common';
 import { settingsOf, settingsUnit } from '../../records/manifests/cluster-settings.js';
 import type { CompiledManifest } from '../../records/manifests/compiler.js';
 import type { Manifests, NodePlace, RevisionContent } from '../../records/manifests/manifests.js';
@@ -26,6 +26,18 @@ export interface ServiceChangesDeps {
 interface Version {
   readonly spec: Spec | undefined;
   readonly at: (place: NodePlace) => CompiledManifest | ShoalError | undefined;
+}
+
+/** The nodes that may have one of these services in one of the versions. An old spec has other names for renamed nodes. */
+function placesOf(
+  names: readonly string[],
+  versions: readonly Version[],
+  places: readonly NodePlace[],
+): NodePlace[] {
+  const services = versions.flatMap(({ spec }) =>
+    names.flatMap((name) => entryOf(spec?.services, name) ?? []),
+  );
+  return places.filter((place) => place.formerNames || services.some((service) => runsOn(service, place)));
 }
 
 /**
@@ -205,8 +217,9 @@ export class ServiceChanges {
   /** `only`: the services to compare. Default: all. */
   async #differing(revision: number, next: Version, only?: readonly string[]): Promise<ReadonlySet<string>> {
     const old = await this.#version(revision);
+    const places = this.#deps.nodes.places();
     const touched = touchedServices(
-      this.#deps.nodes.places().map((place) => [old.at(place), next.at(place)]),
+      (only ? placesOf(only, [old, next], places) : places).map((place) => [old.at(place), next.at(place)]),
       only,
     );
     // A definition can change without changing a manifest, and nodes that join later would get something else. How a service

@@ -23,6 +23,8 @@ export class ServiceVersions {
   readonly rollouts: readonly RolloutState[];
   readonly #head: Head;
   readonly #deps: ServiceVersionsDeps;
+  #wanted: number | undefined;
+  #wantedByRollouts: ReadonlyMap<string, number> | undefined;
 
   constructor(head: Head, rollouts: readonly RolloutState[], deps: ServiceVersionsDeps) {
     this.rollouts = rollouts;
@@ -45,7 +47,11 @@ export class ServiceVersions {
    * after later revisions have copied its change, the controller commits one without it: see `RolloutQueue`.
    */
   get wanted(): number {
-    return Math.max(this.#head.active, ...this.rollouts.filter(isWanted).map(({ revision }) => revision));
+    this.#wanted ??= Math.max(
+      this.#head.active,
+      ...this.rollouts.filter(isWanted).map(({ revision }) => revision),
+    );
+    return this.#wanted;
   }
 
   /** The same, or the revision that has failed if there is no other. This is the spec that people see and edit. */
@@ -60,8 +66,13 @@ export class ServiceVersions {
 
   /** The version that the service will have once all rollouts have succeeded. */
   wantedOf(service: string): number {
-    const rollout = this.rollouts.findLast((one) => isWanted(one) && unitsOf(one).includes(service));
-    return rollout?.revision ?? this.goodOf(service);
+    // The newest rollout of a service comes last, and so keeps its entry.
+    this.#wantedByRollouts ??= new Map(
+      this.rollouts
+        .filter(isWanted)
+        .flatMap((one) => unitsOf(one).map((name) => [name, one.revision] as const)),
+    );
+    return this.#wantedByRollouts.get(service) ?? this.goodOf(service);
   }
 
   /** The rollout that is changing the service, or that last did and still matters. Queued ones haven't begun to. */
