@@ -15,6 +15,7 @@ import { dirname } from 'node:path';
 import { noRedactor, type Redactor } from '@shoal/common';
 import { LineSplitter } from '../host/line-splitter.js';
 import { isLost } from '../host/mirrored-file.js';
+import { hideUrlTokens } from '../host/url-tokens.js';
 
 /** Disk space is released after reading this many bytes. */
 const releaseBytes = 4 * 1024 * 1024;
@@ -36,6 +37,7 @@ export class OutputFile {
   readonly #stopWatching: () => void;
   readonly #splitter: LineSplitter;
   readonly #onLine: (line: string) => void;
+  readonly #redactor: () => Redactor;
   readonly #buffer = Buffer.alloc(64 * 1024);
   readonly #recent: string[] = [];
   /** Where the next read starts. */
@@ -61,6 +63,7 @@ export class OutputFile {
     }
     this.#splitter = new LineSplitter({ splitBetween: redactor });
     this.#onLine = onLine;
+    this.#redactor = redactor;
     this.#stopWatching = watchFile(path, () => this.#schedule());
     this.#schedule();
   }
@@ -70,10 +73,10 @@ export class OutputFile {
     return this.#fd;
   }
 
-  /** The last lines, oldest first. */
+  /** The last lines, oldest first, without secrets and the tokens in URLs. */
   recent(): readonly string[] {
     this.drain();
-    return [...this.#recent];
+    return this.#recent.map((line) => hideUrlTokens(this.#redactor().text(line)));
   }
 
   /** Reads everything available. */

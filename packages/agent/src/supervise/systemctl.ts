@@ -3,6 +3,7 @@ import { coded, usualStopMs } from '@shoal/common';
 import { type CommandOptions, failureOf, isReal, type RunCommand } from '../host/command.js';
 import { withShortTraces } from '../host/failure-excerpt.js';
 import { StepError } from '../host/step-error.js';
+import { hideUrlTokens } from '../host/url-tokens.js';
 import { askUnit, systemdSocket, type WantedProperties } from './systemd-bus.js';
 
 /** State of a systemd unit (`systemctl show`, org.freedesktop.systemd1(5)). */
@@ -163,5 +164,5 @@ export async function lastJournalLines(
 ): Promise<readonly string[]> {
   const command = ['journalctl', ...selection, '--lines', '200', '--output', 'cat', '--no-pager', '--quiet'];
   const result = await run(command, { timeoutMs: askTimeoutMs });
-  return result.code === 0 ? withShortTraces(result.lines).slice(-15) : [];
+  return result.code === 0 ? withShortTraces(result.lines).slice(-15).map(hideUrlTokens) : [];
 }

@@ -5,9 +5,11 @@ import { connect } from 'node:http2';
 import { get } from 'node:https';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
+import { noRedactor } from '@shoal/common';
 import { needs } from '@shoal/common/testing/needs';
 import { until } from '@shoal/common/testing/until';
 import { t } from 'tap';
+import { encodeLines } from '../../observe/blocks/encode-lines.js';
 import { member, startHost } from '../testing/harness.test.support.js';
 import {
   accessLog,
@@ -94,6 +96,17 @@ for (const [index, balancer] of balancers.entries()) {
         await until('its log line', () => line() !== undefined);
         t.equal(JSON.parse(line() ?? '').userAgent, agent);
       }
+      const headers = { referer: 'https://shop.example/callback?code=private/1&page=2' };
+      get(`${origin}/empty?token=private/2&q=shoes`, { headers, rejectUnauthorized: false }, (response) =>
+        response.resume(),
+      );
+      const line = () => accessLog(balancer, host).find((one) => one.includes('q=shoes'));
+      await until('its log line', () => line() !== undefined);
+      const [sent] = encodeLines([{ text: line() ?? '' }], { v: 'lb', s: 'access' }, noRedactor, 0);
+      t.has(JSON.parse(sent && 'l' in sent.payload ? sent.payload.l : ''), {
+        path: '/empty?token=[hidden]&q=shoes',
+        referer: 'https://shop.example/callback?code=[hidden]&page=2',
+      });
     },
   );
 }

@@ -76,3 +76,15 @@ t.test('a secret in one line of a block is hidden, however it is escaped', async
     t.strictSame([counts, lines[100]?.l], [[201], 'got [secret key]'], logged);
   }
 });
+
+t.test('tokens in URLs are hidden in blocks, in single lines, and beside secrets', async (t) => {
+  const line = { text: '{"path":"/reset?token=abc&key=a&b-secret"}' };
+  const redactor = createRedactor([{ name: 'api', value: 'a&b-secret' }]);
+  for (const others of [[], filler(200)]) {
+    t.match(encode([line, ...others]).lines[0]?.l, '?token=[hidden]&key=a&');
+    t.equal(
+      encode([line, ...others], redactor).lines[0]?.l,
+      '{"path":"/reset?token=[hidden]&key=[secret api]"}',
+    );
+  }
+});

@@ -2,6 +2,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { deflateSync } from 'node:zlib';
 import { type Redactor, redactTexts } from '@shoal/common';
 import { maxLineBytes } from '../../host/line-splitter.js';
+import { hideUrlTokens } from '../../host/url-tokens.js';
 import type { SpoolInput } from '../spool/spool.js';
 import type { SourceLine } from '../tail/line-sink.js';
 import { shownFields, shownLine } from './shown-line.js';
@@ -22,8 +23,8 @@ interface Run {
 }
 
 /**
- * The spool's records for lines of a source, without secrets. Long runs of lines become compressed blocks. `readAt`: the
- * time of lines that have none, milliseconds since the epoch.
+ * The spool's records for lines of a source, without secrets and the tokens in URLs. Long runs of lines become compressed
+ * blocks. `readAt`: the time of lines that have none, milliseconds since the epoch.
  */
 export function encodeLines(
   lines: readonly SourceLine[],
@@ -32,8 +33,8 @@ export function encodeLines(
   readAt: number,
 ): SpoolInput<SpooledLog>[] {
   const text = joinLines(lines);
-  const shown = needsNoChange(lines, text, redactor)
-    ? lines
+  const shown = isOrdinary(lines, text, redactor)
+    ? withoutTokens(lines)
     : lines.map((line) => redactLine(line, redactor));
   return splitIntoRuns(shown).flatMap(({ lines: run, characters }): SpoolInput<SpooledLog>[] => {
     const last = run.at(-1) as SourceLine;
@@ -53,10 +54,19 @@ function joinLines(lines: readonly SourceLine[]): string {
   return [...lines.map(({ text }) => text), ''].join('\n');
 }
 
-/** One search of the whole text costs much less than one for each line. */
-function needsNoChange(lines: readonly SourceLine[], text: string, redactor: Redactor): boolean {
+/** Whether no line has a secret, is damaged or is long. One search of the whole text costs much less than one for each line. */
+function isOrdinary(lines: readonly SourceLine[], text: string, redactor: Redactor): boolean {
   if (lines.some((line) => line.isCut || line.text.length * 3 > maxLineBytes)) return false;
   return shownFields({ text }) === undefined && !redactor.finds(text);
+}
+
+/** The same array if there are none. Masks make a line less than three times as long, so it still fits. */
+function withoutTokens(lines: readonly SourceLine[]): readonly SourceLine[] {
+  const shown = lines.map((line) => {
+    const hidden = hideUrlTokens(line.text);
+    return hidden === line.text ? line : { ...line, text: hidden };
+  });
+  return shown.every((line, index) => line === lines[index]) ? lines : shown;
 }
 
 function redactLine(line: SourceLine, redactor: Redactor): SourceLine {
