@@ -53,6 +53,10 @@ parameters:
     default: []
     examples: [[example.com]]
     description: Email domains whose users may log in. "*" admits every account of the provider. Required with issuer
+  providerVerifiesEmail:
+    type: boolean
+    default: false
+    description: Confirm that the provider always sends the claim email_verified, or that users can't change their address. Needed if emailDomains alone decides who gets in, except with Google
   allowUnverifiedEmail:
     type: boolean
     default: false

@@ -262,6 +262,7 @@ export * from './model/spec/spec-yaml.js';
 export * from './model/spec-checks/blueprint-checks.js';
 export * from './model/spec-checks/call-warnings.js';
 export * from './model/spec-checks/check-plain-secrets.js';
+export { checkEmailDomains } from './model/spec-checks/check-email-domains.js';
 export * from './model/spec-checks/check-spec.js';
 export * from './model/spec-checks/check-units.js';
 export * from './model/spec-checks/exposure.js';

@@ -137,7 +137,7 @@ t.test("the spec's own order wins over the implied one", async (t) => {
 
 t.test('another provider only gets a secret for cookies, with a valid name', async (t) => {
   const spec = base
-    .replace(own, `${outside}, emailDomains: [example.com]`)
+    .replace(own, `${outside}, emailDomains: [example.com], providerVerifiesEmail: true`)
     .replace('Wiki.example', '"*.example"');
   const long = 's'.repeat(63);
   const renamed = spec.replace('service: sso', `service: ${long}`).replace('\n  sso:', `\n  ${long}:`);
@@ -145,6 +145,14 @@ t.test('another provider only gets a secret for cookies, with a valid name', asy
   await apply(renamed);
   t.same(paramsOf('id1', 'id')['logins'], []);
   t.same(paramsOf('lb1', long)['emailDomains'], ['example.com']);
+});
+
+t.test("a new login can't rely on addresses that its provider may not verify", async (t) => {
+  const spec = base.replace(own, `${outside}, emailDomains: [example.com]`);
+  await t.rejects(plan(spec), { message: /:18:\d+: .*if the provider omits email_verified/ });
+  await t.resolves(plan(spec.replace('backend: sso }', 'backend: sso, groups: [staff] }')));
+  await t.resolves(plan(spec.replace('login.example', 'accounts.google.com')));
+  await t.resolves(plan(spec.replace('[example.com]', '["*"]')));
 });
 
 t.test('mistakes are reported at their line', async (t) => {

@@ -5,6 +5,7 @@ import {
   budgetFor,
   callsAmong,
   certificateUses,
+  checkEmailDomains,
   checkFeatures,
   checkImmutable,
   checkNewJson,
@@ -173,6 +174,7 @@ export class SpecChecker {
     }
     await this.#checkPlainSecrets({ spec, blueprints }, running, document, text);
     await runBlueprintChecks(spec, blueprints, nodes.places(), document);
+    checkEmailDomains({ spec, blueprints }, running, document);
     const withSystemd = nodes.places().filter(({ name }) => nodes.facts(name)['supervisor'] === 'systemd');
     await checkUnits({ spec, blueprints }, running, withSystemd, document);
     this.#checkCallers({ spec, blueprints }, document);

@@ -17,6 +17,8 @@ export interface LoginUse {
   readonly hosts: readonly { readonly name: string; readonly path: DocumentPath }[];
   /** The load balancer's `tlsPort`. */
   readonly port: unknown;
+  /** It only admits the members of some groups. */
+  readonly hasGroups: boolean;
 }
 
 /** A service of a spec with its blueprint. */
@@ -81,6 +83,7 @@ function usesIn(balancer: string, params: Params, inSpec: (path: DocumentPath) =
         path: inSpec([...path, 'login', 'backend']),
         hosts,
         port: params['tlsPort'],
+        hasGroups: list(at(at(rules, 'login'), 'groups')).length > 0,
       };
     });
   });

@@ -155,6 +155,7 @@ async function otherProvider({ cluster }: Scene): Promise<object> {
     clientId: 'by-hand',
     clientSecret: { secret: 'known' },
     emailDomains: ['example.org'],
+    providerVerifiesEmail: true,
     ca: (await cluster.shoal(['certificate', 'ca'])).stdout,
     listenPort: 4190,
     metricsPort: 4191,
