@@ -336,7 +336,13 @@ steps:
       [sh, -c, "{{ oldReleases }} | xargs -r rm -rf", "{{ releases }}", "{{ release }}", "{{ unitFile }}"]
     # They can be downloaded again.
     undo: ["true"]
-  - { id: releases, type: directory, path: "{{ releases }}", when: format != '' }
+  # The files in it are readable for all, so this alone keeps other services out, also of earlier releases.
+  - id: releases
+    type: directory
+    path: "{{ releases }}"
+    mode: "0750"
+    groupOf: "{{ account }}"
+    when: format != ''
   - { id: release, type: directory, path: "{{ release }}", when: format != '' }
   - { id: directory, type: directory, path: "{{ release }}/files", when: format == 'binary' }
   - id: binary

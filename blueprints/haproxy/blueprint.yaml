@@ -159,6 +159,7 @@ adapter: haproxy
 variables:
   # Proxies whose word about the client counts.
   trusted: "{{ params.trustedProxies | concat: proxies | uniq | join: ' ' }}"
+  #include shared/web/user-proxies-variable.yaml
   #include shared/host/listen-variables.yaml name="address"
   host: "{% if params.listenOn == 'node' %}{{ address }}{% else %}127.0.0.1{% endif %}"
   directory: "{% if supervisor == 'systemd' %}/etc/haproxy{% else %}{{ service.directory }}{% endif %}"

@@ -180,6 +180,7 @@ adapter: nginx-lb
 variables:
   # Proxies whose word about the client counts.
   trusted: "{{ params.trustedProxies | concat: proxies | uniq | join: ' ' }}"
+  #include shared/web/user-proxies-variable.yaml
   #include shared/host/listen-variables.yaml name="address"
   host: "{% if params.listenOn == 'node' %}{{ address }}{% else %}127.0.0.1{% endif %}"
   #include shared/nginx/path-variables.yaml name="nginx"
@@ -229,7 +230,7 @@ variables:
     {%- elsif protectionMode == "dry-run" %}{% unless lease.limits.requestsPerSecond %}yes{% endunless %}{% endif %}
 
 steps:
-  #include shared/nginx/install-steps.yaml unit="nginx.service"
+  #include shared/nginx/install-steps.yaml unit="nginx.service" access="{{ logDirectory }}/access.log" error="{{ logDirectory }}/error.log"
   - id: stream-module
     type: package
     name: libnginx-mod-stream

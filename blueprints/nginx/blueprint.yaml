@@ -117,11 +117,13 @@ checks: checks.liquid
 variables:
   # Proxies whose word about the client counts.
   trusted: "{{ params.trustedProxies | concat: proxies | uniq | join: ' ' }}"
+  #include shared/web/user-proxies-variable.yaml
   #include shared/host/listen-variables.yaml name="address"
   # A loopback address that only this node uses, also where several nodes share a host: 127.128.0.2 for 127.0.0.2.
   agentAddress: >-
     {%- assign parts = node.address | split: "." %}
     {%- if parts.size == 4 %}127.{{ parts[1] | plus: 128 | modulo: 256 }}.{{ parts[2] }}.{{ parts[3] }}{% else %}127.128.0.1{% endif %}
+  workerUser: "{% if facts.osFamily == 'redhat' and params.user == 'www-data' %}nginx{% else %}{{ params.user }}{% endif %}"
   keepsSites: "{% if params.keepExistingSites and supervisor == 'systemd' %}yes{% endif %}"
   unit: &unit "{% if params.ownUnit %}shoal-nginx-{{ service.name }}{% else %}nginx{% endif %}.service"
   instance: "nginx{% if params.ownUnit %}-shoal-{{ service.name }}{% endif %}"
@@ -155,7 +157,7 @@ variables:
 
 steps:
   #include shared/systemd/own-unit-steps.yaml name="nginx"
-  #include shared/nginx/install-steps.yaml unit="{{ unit }}"
+  #include shared/nginx/install-steps.yaml unit="{{ unit }}" access="{{ accessLog }}" error="{{ errorLog }}"
   - id: selinux-tools
     type: package
     name: policycoreutils-python-utils
@@ -190,7 +192,13 @@ steps:
     # The controller still has them.
     undo: ["true"]
     when: &uploaded params.upload != ''
-  - { id: releases, type: directory, path: "{{ releases }}", when: *uploaded }
+  # A site may be behind a password.
+  - id: releases
+    type: directory
+    path: "{{ releases }}"
+    mode: "0750"
+    groupOf: "{% if supervisor == 'systemd' %}{{ workerUser }}{% endif %}"
+    when: *uploaded
   - { id: release, type: directory, path: "{{ release }}", when: *uploaded }
   - {
       id: unzip,
@@ -208,6 +216,7 @@ steps:
     source: "{{ archive }}"
     path: "{{ release }}/files"
     normalize: true
+    keepPrivate: true
     when: *uploaded
   - id: previous-release
     type: exec

@@ -40,8 +40,12 @@ test('the table of routes for large, old and shared load balancers', {
   skip: needs('chromium', 'git', 'git-history'),
 }, async (t) => {
   const { controller, rollOut } = await twoSites(t);
-  for (const files of oldBlueprintFiles('nginx-lb@1.2.0'))
-    await controller.parts.library.add(files, { name: 'ann', role: 'admin', door: 'grpc' });
+  for (const { place, texts } of oldBlueprintFiles('nginx-lb@1.2.0')) {
+    // A user's copy, because the released one can't be newly pinned.
+    const definition = texts.get('blueprint.yaml')?.replace(/^description: .*/m, 'description: A copy') ?? '';
+    const copy = { place, texts: new Map(texts).set('blueprint.yaml', definition) };
+    await controller.parts.library.add(copy, { name: 'ann', role: 'admin', door: 'grpc' });
+  }
   await controller.parts.secrets.set('sso', 'a-secret', { name: 'ann', role: 'admin', door: 'grpc' });
   await rollOut(
     specWith(({ services }) => Object.assign(services, balancers)),

@@ -9,3 +9,9 @@ trustedProxies:
   description: >-
     IP addresses and networks of proxies in front of this service, such as a CDN, whose X-Forwarded headers are
     trusted to identify the client. The service's load balancers in this cluster are always trusted
+trustUserHeaders:
+  type: boolean
+  default: false
+  description: >-
+    Pass on X-Forwarded-User and the other identity headers of trustedProxies. Only set this if all of them replace
+    those of clients, as a login proxy does and a CDN doesn't

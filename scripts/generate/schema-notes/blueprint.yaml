@@ -68,6 +68,7 @@ steps[].*.template: Name of the file in templates/ that provides the content. Se
 steps[].*.system: "Choose the id from the range for system accounts. Default: false."
 steps[].*.command: "Program and arguments, each a template; no shell."
 steps[].directory.type: Creates a directory.
+steps[].directory.groupOf: A user whose primary group it gets, instead of group; a template.
 steps[].file.type: Writes a file.
 steps[].file.validate:
   description: Command that checks the new content before the file is replaced. {{ staged }} is the path of a temporary file with that content.
@@ -102,6 +103,7 @@ steps[].archive.maxBytes:
   description: Maximum total size of the unpacked files in bytes.
   default: 2147483648
 steps[].archive.normalize: Make files readable that the packer's umask has closed, leave out a Mac's metadata files, and replace a fixed modification time.
+steps[].archive.keepPrivate: With normalize, files that others can't read stay so, unless most files are like that.
 steps[].archive.maxEntries:
   { description: "Maximum number of files, directories and links.", default: 100000 }
 steps[].hosts.type: Adds a line to /etc/hosts.

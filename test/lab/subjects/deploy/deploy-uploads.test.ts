@@ -126,6 +126,58 @@ t.test('a static site gets new ETags, keeps its previous assets, and can be undo
   t.match(await laptop(guide('Free up space')('rm')), /^0: .*in use.*Nothing to remove/);
 });
 
+t.test('releases, private files and tokens stay with their service', async (t) => {
+  const isReadable = async (user: string, path: string) =>
+    (await node.exec(`runuser -u ${user} -- cat "$(ls -dt ${path} | head -n 1)"`, { check: false })).code ===
+    0;
+  // This user's group has another name.
+  const neighbor = '{ command: [./server], port: 8082, user: nobody, logFormat: plain }';
+  await laptop(
+    `echo '  neighbor: { blueprint: app, nodes: [node1], params: ${neighbor} }' >> cluster.yaml
+    echo private | tee build/master.key dist/server.key; mkdir dist/.well-known
+    echo text | tee dist/.htpasswd dist/.well-known/security.txt; cp cluster.yaml dist; cp cluster.yaml build
+    chmod -R a+rX build dist; chmod 600 build/master.key dist/server.key`,
+  );
+  t.match(
+    await laptop('shoal deploy neighbor build --spec cluster.yaml'),
+    /^0: .*left out .env.* cluster.yaml/,
+  );
+  t.match(await laptop('shoal deploy site dist'), /^0: /);
+  t.equal((await get(8082, '/master.key')).body, 'private\n', 'an application reads its own key');
+  const paths = ['/.well-known/security.txt', '/.htpasswd', '/cluster.yaml', '/server.key'];
+  t.same(await Promise.all(paths.map(async (path) => (await get(8000, path)).status)), [200, 404, 404, 403]);
+
+  const [key, page] = [
+    '/opt/shoal-app/neighbor/*/files/master.key',
+    '/var/www/shoal.releases-site/*/files/index.html',
+  ];
+  const shopReads = () =>
+    Promise.all([key, page, '/var/log/nginx/access.log'].map((path) => isReadable('app-shop', path)));
+  t.same(await shopReads(), [false, false, false]);
+  const pid = await node.mainPid('shoal-app-neighbor');
+  const directories = '/opt/shoal-app/neighbor /var/www/shoal.releases-site';
+  await node.exec(`chgrp root ${directories}; chmod 755 ${directories}; chmod 644 /var/log/nginx/access.log`);
+  t.same(await shopReads(), [true, true, true], 'as earlier blueprints left them');
+  await lab.waitFor(async () => /neighbor.*site|site.*neighbor/.test(await laptop('shoal drift')), {
+    what: 'the drift',
+    timeoutMs: 120_000,
+  });
+  t.match(await laptop('shoal apply cluster.yaml'), /^0: /);
+  t.same(await shopReads(), [false, false, false]);
+  t.same([await node.mainPid('shoal-app-neighbor'), (await get(8000)).status], [pid, 200]);
+
+  for (const port of [8000, 8082]) await get(port, '/?token=private-77&mark=reset');
+  const logs = await lab.waitFor(
+    async () => {
+      const found = await laptop('shoal logs --raw \'"mark=reset"\'');
+      return /site/.test(found) && /neighbor/.test(found) ? found : undefined;
+    },
+    { what: 'both log lines' },
+  );
+  t.match(logs, 'token=[hidden]');
+  t.notMatch(logs, 'private-77');
+});
+
 t.test('a download sends its secret header, and no log has it', async (t) => {
   const server = `http.createServer(({ headers }, answer) => answer.writeHead(headers.authorization === 'Bearer s3cr3t-77' ? 200 : 401).end(fs.readFileSync('/home/dev/build/server') + '#')).listen(8000)`;
   await controller.exec(['systemd-run', '/usr/lib/shoal/node', '-e', server]);

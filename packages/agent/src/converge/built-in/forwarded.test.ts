@@ -83,6 +83,23 @@ const claims = {
   'X-Real-IP': '192.0.2.7',
 };
 
+const identity = {
+  'x-forwarded-user': 'root',
+  'x-forwarded-email': 'root@shop.example',
+  'x-forwarded-groups': 'admins',
+  'x-original-url': '/admin',
+  'x-rewrite-url': '/admin',
+};
+/** Some servers read an underscore as a hyphen. */
+const misspelled = { X_Forwarded_User: 'root', 'X-Forwarded_For': '192.0.2.7', X_Real_IP: '192.0.2.7' };
+
+/** Those of the headers that reach the application. */
+async function passed(url: string, sent: Record<string, string>): Promise<IncomingHttpHeaders> {
+  const names = Object.keys(sent).map((name) => name.toLowerCase());
+  const received = Object.entries(await headers(url, sent));
+  return Object.fromEntries(received.filter(([name]) => names.includes(name)));
+}
+
 for (const [index, blueprint] of ['haproxy', 'nginx-lb', 'nginx'].entries()) {
   const own = `127.43.${index}.2`;
   const params =
@@ -109,6 +126,7 @@ for (const [index, blueprint] of ['haproxy', 'nginx-lb', 'nginx'].entries()) {
     t.match(await headers(`http://${own}:8080/`, { Host: 'shop.example:8080' }), {
       'x-forwarded-port': '8080',
     });
+    t.strictSame(await passed(`http://${own}:8080/`, { ...identity, ...misspelled }), {});
   });
 
   t.test(`${blueprint} keeps what a trusted proxy says`, { skip }, async (t) => {
@@ -135,7 +153,27 @@ for (const [index, blueprint] of ['haproxy', 'nginx-lb', 'nginx'].entries()) {
       { 'x-forwarded-for': '127.0.0.1', 'x-forwarded-proto': 'https', 'x-forwarded-port': '443' },
       'a proxy that says only the scheme',
     );
+    t.strictSame(await passed(url, identity), {}, "a CDN passes on its clients' headers");
   });
+
+  t.test(
+    `with trustUserHeaders, ${blueprint} lets only trusted proxies name the user`,
+    { skip },
+    async (t) => {
+      await application(t, own, 8301);
+      const trust = { trustedProxies: ['127.0.0.9'], trustUserHeaders: true };
+      await cluster(
+        t,
+        { one: own },
+        { lb: { blueprint, node: 'one', params: { ...small[blueprint], ...params, ...trust } } },
+      );
+      const url = `http://${own}:8080/`;
+      t.has(JSON.parse((await ask(url, { headers: identity, localAddress: '127.0.0.9' })).body), identity);
+      t.strictSame(await passed(url, { ...identity, 'X-Forwarded-For': '127.0.0.9' }), {
+        'x-forwarded-for': '127.0.0.1',
+      });
+    },
+  );
 }
 
 t.test(
@@ -175,3 +213,36 @@ t.test(
     });
   },
 );
+
+for (const [index, blueprint] of ['haproxy', 'nginx-lb'].entries()) {
+  t.test(`the user of a password passes ${blueprint} and nginx of the cluster`, { skip }, async (t) => {
+    const [outer, inner, last] = [1, 2, 3].map((host) => `127.43.${5 + index}.${host}`) as [
+      string,
+      string,
+      string,
+    ];
+    await application(t, last, 8301);
+    const edge = {
+      listenPort: 8081,
+      backends: { mid: { service: 'mid', port: 8081 } },
+      sites: [{ hosts: ['shop.example'], backend: 'mid', passwords: { ann: 'first' } }],
+    };
+    const mid = { service: 'web', port: 8110, listenPort: 8081 };
+    const web = { port: 8110, upstreams: [`${last}:8301`] };
+    await cluster(
+      t,
+      { outer, inner, last },
+      {
+        edge: { blueprint: 'nginx-lb', node: 'outer', params: { ...small['nginx-lb'], ...edge } },
+        mid: { blueprint, node: 'inner', params: { ...small[blueprint], ...mid } },
+        web: { blueprint: 'nginx', node: 'last', params: { ...small['nginx'], ...web } },
+      },
+    );
+    const authorization = `Basic ${btoa('ann:first')}`;
+    t.strictSame(await passed(`http://${outer}:8081/`, { ...identity, authorization }), {
+      'x-forwarded-user': 'ann',
+    });
+    t.strictSame(await passed(`http://${inner}:8081/`, identity), {});
+    t.strictSame(await passed(`http://${last}:8110/`, identity), {});
+  });
+}

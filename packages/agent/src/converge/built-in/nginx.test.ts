@@ -1,8 +1,8 @@
 import { createHash } from 'node:crypto';
-import { writeFileSync } from 'node:fs';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { createServer, type IncomingMessage, type Server } from 'node:http';
 import { connect, type Socket } from 'node:net';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import type { Manifest, Params } from '@shoal/common';
 import { builtinBlueprintsDir, compileManifest, loadBlueprints } from '@shoal/common';
 import { needs } from '@shoal/common/testing/needs';
@@ -290,4 +290,29 @@ t.test('nginx-lb has a certificate for each name', { skip: skip || needs('openss
   t.equal(await certificateFor(address, 'other.example'), 'main');
   t.equal(await certificateFor(address, 'shop.example'), 'shop.example');
   t.equal(await certificateFor(address, 'www.blog.example'), 'blog.example');
+});
+
+t.test('a site keeps its dotfiles and its spec to itself, except for .well-known', { skip }, async (t) => {
+  const [address, root] = ['127.40.4.21', dataDirectory(t)];
+  const served = ['a.json', 'v1.2/a.txt', '.well-known/security.txt', '.open/a.txt', 'docs/cluster.yaml'];
+  const hidden = [
+    '.htpasswd',
+    '.git/config',
+    'a/.a.json',
+    '.well-known/.key',
+    '.well-known2/a',
+    'cluster.yaml',
+  ];
+  for (const path of [...served, ...hidden]) {
+    mkdirSync(dirname(join(root, path)), { recursive: true });
+    writeFileSync(join(root, path), 'text');
+  }
+  const host = await startHost(t, { dataDir: dataDirectory(t), address });
+  const extraConfig = 'location ~ [.]json$ { expires 1h; } location ^~ /.open/ { }';
+  t.equal((await host.converge(manifest(1, { port, root, extraConfig }))).failedHash, '');
+  const status = async (path: string) =>
+    (await ask(`http://${address}:${port}`, { path: `/${path}` })).status;
+  for (const path of [...served, '.shoal/health']) t.equal(await status(path), 200, path);
+  for (const path of [...hidden, '%2ehtpasswd', '.well-known/../.htpasswd', '/cluster.yaml'])
+    t.equal(await status(path), 404, path);
 });

@@ -15,16 +15,15 @@ export interface Ownership {
 interface Names {
   readonly owner?: string;
   readonly group?: string;
+  /** A user whose primary group replaces `group`. */
+  readonly groupOf?: string;
 }
 
 /**
  * Looks up the names with all sources of the host (files, LDAP, ...). Throws a StepError for an unknown name.
  */
 export async function lookUp(wanted: Names, ask: RunCommand): Promise<Ownership> {
-  return {
-    uid: wanted.owner === undefined ? -1 : await idOf('passwd', 'user', wanted.owner, ask),
-    gid: wanted.group === undefined ? -1 : await idOf('group', 'group', wanted.group, ask),
-  };
+  return { uid: await idOf(wanted, 'owner', ask), gid: await idOf(wanted, groupField(wanted), ask) };
 }
 
 /** Ownership that may depend on earlier steps. */
@@ -39,32 +38,38 @@ export async function lookUpEarly(
   context: { readonly ask: RunCommand; readonly service: Pick<RenderedService, 'steps'> },
 ): Promise<ExpectedOwnership> {
   const coming: string[] = [];
-  const find = async (type: 'owner' | 'group'): Promise<number> => {
-    const name = wanted[type];
-    if (name === undefined) return -1;
-    const [database, kind] = type === 'owner' ? (['passwd', 'user'] as const) : (['group', 'group'] as const);
+  const find = async (field: keyof Names): Promise<number> => {
     try {
-      return await idOf(database, kind, name, context.ask);
+      return await idOf(wanted, field, context.ask);
     } catch (thrown) {
-      if (!brings(context.service, type, name)) throw thrown;
-      coming.push(`${type} -> ${name}`);
+      const name = wanted[field] ?? '';
+      if (!brings(context.service, field, name)) throw thrown;
+      coming.push(`${field === 'owner' ? 'owner' : 'group'} -> ${name}`);
       return -1;
     }
   };
-  return { uid: await find('owner'), gid: await find('group'), coming: coming.join(', ') };
+  return { uid: await find('owner'), gid: await find(groupField(wanted)), coming: coming.join(', ') };
+}
+
+function groupField({ groupOf }: Names): keyof Names {
+  return groupOf === undefined ? 'group' : 'groupOf';
 }
 
 /** Creating a user also creates a group with its name, unless it has another one. */
-function brings({ steps }: Pick<RenderedService, 'steps'>, type: 'owner' | 'group', name: string): boolean {
+function brings({ steps }: Pick<RenderedService, 'steps'>, field: keyof Names, name: string): boolean {
   return steps.some((step) => {
-    if (step.type === 'user') return step.name === name && (type === 'owner' || step.group === undefined);
-    return step.type === 'group' && type === 'group' && step.name === name;
+    if (step.type === 'user') return step.name === name && (field !== 'group' || step.group === undefined);
+    return step.type === 'group' && field === 'group' && step.name === name;
   });
 }
 
-async function idOf(database: string, kind: string, name: string, ask: RunCommand): Promise<number> {
+/** -1 if the field isn't set. */
+async function idOf(names: Names, field: keyof Names, ask: RunCommand): Promise<number> {
+  const name = names[field];
+  if (name === undefined) return -1;
+  const [database, kind] = field === 'group' ? ['group', 'group'] : ['passwd', 'user'];
   const result = await ask(['getent', database, name], { timeoutMs: 10_000 });
-  const id = Number(result.lines[0]?.split(':')[2]);
+  const id = Number(result.lines[0]?.split(':')[field === 'groupOf' ? 3 : 2]);
   if (result.code === 0 && Number.isInteger(id)) return id;
   throw new StepError(coded('account-missing', { kind, name }), result.missing ? result.lines : []);
 }

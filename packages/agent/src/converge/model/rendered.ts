@@ -40,6 +40,8 @@ export interface RenderedDirectory extends RenderedBase, Owner {
   readonly type: 'directory';
   readonly path: string;
   readonly mode: number;
+  /** The user whose primary group it gets. */
+  readonly groupOf?: string;
 }
 
 export interface RenderedFile extends RenderedBase, Owner {
@@ -136,6 +138,7 @@ export interface RenderedArchive extends RenderedBase, Owner {
   readonly maxBytes: number;
   readonly maxEntries: number;
   readonly normalize?: boolean;
+  readonly keepPrivate?: boolean;
   readonly notify: Notify;
 }
 

@@ -75,6 +75,7 @@ export async function renderArchive(step: ArchiveStep, renderer: Renderer): Prom
     ...ownership(step),
     maxBytes: step.maxBytes ?? defaultArchiveBytes,
     ...(step.normalize && { normalize: true }),
+    ...(step.keepPrivate && { keepPrivate: true }),
     maxEntries: step.maxEntries ?? defaultArchiveEntries,
     notify: step.notify ?? null,
   };

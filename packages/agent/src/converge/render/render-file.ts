@@ -4,7 +4,9 @@ import { StepError } from '../../host/step-error.js';
 import { digestPlaceholder, sealDigest } from '../files/file-digest.js';
 import type { RenderedDirectory, RenderedDropin, RenderedFile, RenderedLink } from '../model/rendered.js';
 import type { Renderer } from '../template/renderer.js';
-import { absolutePath, common, ownership, parseMode, unitName } from '../template/values.js';
+import { absolutePath, common, parseMode, unitName } from '../template/values.js';
+
+type Names = Partial<Record<'owner' | 'group' | 'groupOf', string>>;
 
 /** Renders a directory step. */
 export async function renderDirectory(step: DirectoryStep, renderer: Renderer): Promise<RenderedDirectory> {
@@ -13,7 +15,7 @@ export async function renderDirectory(step: DirectoryStep, renderer: Renderer): 
     ...common(step),
     path: absolutePath(await renderer.text(step.path, `${step.id}.path`)),
     mode: parseMode(step.mode ?? '0755'),
-    ...ownership(step),
+    ...(await renderOwnership(step, renderer)),
   };
 }
 
@@ -38,12 +40,9 @@ export async function renderFile(step: FileStep, renderer: Renderer): Promise<Re
 }
 
 /** A name that renders to nothing isn't set. */
-async function renderOwnership(
-  step: FileStep,
-  renderer: Renderer,
-): Promise<Pick<FileStep, 'owner' | 'group'>> {
-  const names: { owner?: string; group?: string } = {};
-  for (const field of ['owner', 'group'] as const) {
+async function renderOwnership(step: Names & { readonly id: string }, renderer: Renderer): Promise<Names> {
+  const names: Names = {};
+  for (const field of ['owner', 'group', 'groupOf'] as const) {
     const template = step[field];
     const name = template === undefined ? '' : await renderer.text(template, `${step.id}.${field}`);
     if (name === '') continue;

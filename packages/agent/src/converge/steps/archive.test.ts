@@ -348,3 +348,17 @@ t.test('so is a zip archive', { skip: needs('zip') }, async (t) => {
     ],
   ]);
 });
+
+t.test("a site's private files stay unreadable, unless most files are private", async (t) => {
+  const { content, context, path } = scene(t);
+  const modes = async (...options: string[]) => {
+    const source = tar(content, 'one.tar', ...options, '.');
+    await archiveHandler.apply(stepOf(source, path, { normalize: true, keepPrivate: true }), context);
+    return ['index.html', 'key'].map((name) => (statSync(join(path, name)).mode & 0o777).toString(8));
+  };
+  for (const name of ['index.html', 'key']) writeFileSync(join(content, name), 'text');
+  chmodSync(join(content, 'index.html'), 0o644);
+  chmodSync(join(content, 'key'), 0o640);
+  t.same(await modes(), ['644', '640']);
+  t.same(await modes('--mode=o='), ['644', '644']);
+});

@@ -22,7 +22,7 @@ const appleDouble = Buffer.from('00051607', 'hex');
  */
 export async function settleUnpacked(
   root: string,
-  step: UnpackedLimits & { readonly normalize?: boolean },
+  step: UnpackedLimits & { readonly normalize?: boolean; readonly keepPrivate?: boolean },
   owner: Ownership,
 ): Promise<void> {
   const files = new Files(step);
@@ -44,10 +44,12 @@ export async function settleUnpacked(
   const hasOneTime = regular.length > 1 && regular.every(({ mtimeMs }) => mtimeMs === regular[0]?.mtimeMs);
   // Where only some files are private, somebody meant that. If all are, it was the umask.
   const isAllPrivate = regular.every(({ mode }) => (mode & 0o044) === 0);
+  const closed = regular.filter(({ mode }) => (mode & 0o004) === 0);
+  const kept = new Set(step.keepPrivate && 2 * closed.length <= regular.length ? closed : []);
   const now = new Date();
   for (const [path, stat] of found) {
     const mode = (stat.mode & 0o755) | (stat.isDirectory() ? 0o700 : 0o600);
-    const isForAll = step.normalize && (isAllPrivate || (mode & 0o044) !== 0);
+    const isForAll = step.normalize && !kept.has(stat) && (isAllPrivate || (mode & 0o044) !== 0);
     if (owner.uid !== -1 || owner.gid !== -1) await chown(path, owner.uid, owner.gid);
     await chmod(path, isForAll ? mode | (mode & 0o100 ? 0o755 : 0o644) : mode);
     // With a fixed time, web servers would give a changed file of the same size the same ETag.

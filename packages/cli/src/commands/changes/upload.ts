@@ -22,7 +22,7 @@ export function withUploadArguments(
     .argument('<path>', 'A folder, an archive (.tar.gz, .tgz, .tar, .zip), or a single file such as a jar')
     .option(
       '--exclude <glob>',
-      "Don't upload files of the folder that match this pattern; .git and .env* are left out by default; can be repeated",
+      "Don't upload files of the folder that match this pattern; .git, .env* and specs are left out by default; can be repeated",
       collect,
     )
     .option(

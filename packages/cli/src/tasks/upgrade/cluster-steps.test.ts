@@ -36,7 +36,7 @@ t.test('a cluster only gets the steps that concern it', (t) => {
   t.same(
     stepsOf({
       'haproxy@1.8.0': {},
-      'nginx@1.7.0': { root: '/srv' },
+      'nginx@1.7.0': { body: 'Hello' },
       'app@1.1.0': {},
       'postgresql@1.2.0': { backupRepository: { path: '/a' } },
     }),
@@ -49,6 +49,10 @@ t.test('a cluster only gets the steps that concern it', (t) => {
     'health-path: haproxy',
   ]);
   t.same(stepsOf({ 'haproxy@1.6.0': { tls: 'a', maxBodySize: '9m' } }), ['health-path: haproxy']);
+  t.same(stepsOf({ 'nginx@1.7.0': { root: '/srv', trustedProxies: ['10.0.0.1'] } }), [
+    'user-headers: nginx',
+    'dotfiles: nginx',
+  ]);
   t.same(stepsOf({ 'app@1.1.0': { environment: { packages: 'a' } } }), []);
   t.end();
 });

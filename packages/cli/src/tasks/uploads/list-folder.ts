@@ -1,7 +1,8 @@
-import { lstatSync, readdirSync, readlinkSync } from 'node:fs';
+import { lstatSync, readdirSync, readlinkSync, type Stats } from 'node:fs';
 import { join, posix } from 'node:path';
 import { defaultArchiveBytes, defaultArchiveEntries, formatBytes, ShoalError } from '@shoal/common';
 import { Minimatch } from 'minimatch';
+import { isSpecFile } from './spec-files.js';
 
 /** Globs. One without a slash matches a name at any depth. `include` wins. */
 export interface Selection {
@@ -35,7 +36,7 @@ function matcher(patterns: readonly string[]): (path: string) => boolean {
 }
 
 /**
- * Lists a folder in a fixed order, with modes that let every user read it. Links aren't followed. `skipped`: what was
+ * Lists a folder in a fixed order, without what its umask did to the modes. Links aren't followed. `skipped`: what was
  * left out unasked.
  * @throws ShoalError `upload-too-large` as soon as it exceeds what nodes unpack
  */
@@ -46,12 +47,15 @@ export function listFolder(
   const [isIncluded, isExcluded, isPrivate] = [matcher(include), matcher(exclude), matcher(privateFiles)];
   const entries: Entry[] = [];
   const skipped: string[] = [];
+  const ownersOnly = new Set<Entry>();
   let bytes = 0;
-  const visit = (directory: string): void => {
+  const visit = (directory: string, isClosed: boolean): void => {
     for (const name of readdirSync(join(root, directory)).sort()) {
       const path = posix.join(directory, name);
       if (isExcluded(path) && !isIncluded(path)) continue;
-      const entry = isPrivate(path) && !isIncluded(path) ? undefined : entryAt(root, path);
+      const stat = lstatSync(join(root, path));
+      const isLeftOut = (isPrivate(path) || isSpecFile(root, path)) && !isIncluded(path);
+      const entry = isLeftOut ? undefined : entryOf(root, path, stat);
       if (entry === undefined) {
         skipped.push(path);
         continue;
@@ -63,16 +67,23 @@ export function listFolder(
         );
       if (entries.push(entry) > defaultArchiveEntries)
         throw tooLarge(`${root} has more than ${defaultArchiveEntries} files and folders`);
-      if (entry.type === 'Directory') visit(path);
+      const isOwnersOnly = isClosed || (stat.mode & 0o044) === 0;
+      if (entry.type === 'Directory') visit(path, isOwnersOnly);
+      else if (entry.type === 'File' && isOwnersOnly) ownersOnly.add(entry);
     }
   };
-  visit('');
-  return { entries, skipped };
+  visit('', false);
+  // Where only some files are private, somebody meant that. If all are, it was the umask.
+  if (entries.every((entry) => entry.type !== 'File' || ownersOnly.has(entry))) return { entries, skipped };
+  // Nodes let an application read such a file, but a static site doesn't serve it.
+  const marked = entries.map((entry) =>
+    ownersOnly.has(entry) ? { ...entry, mode: entry.mode & 0o750 } : entry,
+  );
+  return { entries: marked, skipped };
 }
 
 /** Undefined for sockets, pipes and devices. */
-function entryAt(root: string, path: string): Entry | undefined {
-  const stat = lstatSync(join(root, path));
+function entryOf(root: string, path: string, stat: Stats): Entry | undefined {
   if (stat.isFile()) return { path, type: 'File', mode: stat.mode & 0o111 ? 0o755 : 0o644, size: stat.size };
   if (stat.isDirectory()) return { path, type: 'Directory', mode: 0o755, size: 0 };
   if (!stat.isSymbolicLink()) return undefined;

@@ -29,7 +29,7 @@ t.test('tar restores long names, links and executable bits, readable for all', a
   const long = `größe ${'n'.repeat(200)}`;
   const large = 'x'.repeat(2 * 1024 * 1024);
   const root = t.testdir({ in: { [long]: { [long]: large }, 'ü\n': '', empty: {}, run: '#!' }, out: {} });
-  chmodSync(join(root, 'in/run'), 0o4700);
+  chmodSync(join(root, 'in/run'), 0o4750);
   symlinkSync(`${long}/${long}`, join(root, 'in/link'));
   const { content } = await pack(join(root, 'in'));
   const modes = tar(content, '-xvv', '-C', join(root, 'out')).map((line) => line.slice(0, 10));
@@ -54,6 +54,32 @@ t.test('.git and .env* are left out at any depth, unless they are named', async 
   );
   t.equal(await names({ exclude: ['./a.log'] }), 'api api/a.log');
   t.equal((await pack(join(root, '.env'))).bytes, 1);
+});
+
+t.test("specs are left out, but not an application's own YAML", async (t) => {
+  const spec = 'cluster: shoal\r\nservices: {}\r\n';
+  const root = t.testdir({
+    'production.yml': `\uFEFF${spec}`,
+    'compose.yaml': 'services: {}',
+    config: { 'cluster.yaml': 'cluster:\n  size: 3\nservices: []', services: { 'a.yaml': 'services: []' } },
+    deploy: {
+      'cluster.yaml': spec,
+      environments: { 'staging.yaml': 'cluster: staging' },
+      services: { 'mail.yaml': 'host: a', 'web.yaml': 'services: {}' },
+    },
+  });
+  const inFolder = ['deploy/cluster.yaml', 'deploy/environments/staging.yaml', 'deploy/services/web.yaml'];
+  t.same((await pack(root)).skipped, [...inFolder, 'production.yml']);
+  t.same((await pack(root, { include: ['production.yml'] })).skipped, inFolder);
+});
+
+t.test('a file that only its owner can read is packed as private', async (t) => {
+  const root = t.testdir({ 'index.html': 'x', key: 'x', secrets: { a: 'x' } });
+  chmodSync(join(root, 'index.html'), 0o640);
+  chmodSync(join(root, 'key'), 0o600);
+  chmodSync(join(root, 'secrets'), 0o700);
+  const modes = tar((await pack(root)).content, '-tv').map((line) => line.slice(0, 10));
+  t.same(modes, ['-rw-r--r--', '-rw-r-----', 'drwxr-xr-x', '-rw-r-----']);
 });
 
 t.test('a file is named after the service, whatever its version', async (t) => {

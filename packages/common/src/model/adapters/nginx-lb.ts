@@ -16,6 +16,15 @@ import type { Policy } from './policy.js';
 /** A header's name, and its value in nginx's syntax. A third entry replaces the value if there are trusted proxies. */
 type HeaderRow = readonly [name: string, value: string, behindProxy?: string];
 
+/** Only a proxy that may name the user can send these. */
+const identity: readonly HeaderRow[] = [
+  ['X-Forwarded-User', '""', '$shoal_forwarded_user'],
+  ['X-Forwarded-Email', '""', '$shoal_forwarded_email'],
+  ['X-Forwarded-Groups', '""', '$shoal_forwarded_groups'],
+  ['X-Original-URL', '""', '$shoal_original_url'],
+  ['X-Rewrite-URL', '""', '$shoal_rewrite_url'],
+];
+
 /** The headers for a checker, besides those that it may set itself. */
 const question: readonly HeaderRow[] = [
   ...['Connection', 'Upgrade', 'Content-Length', 'X-Forwarded-Prefix'].map(removed),
@@ -86,9 +95,11 @@ export function nginxLbModel(params: BalancerParams): NginxLbModel {
   const backends = Object.values(params.backends ?? {});
   // A checker may decide by a header that it also sets, so it gets the client's.
   const copied = shared.copiedHeaders.map((name): HeaderRow => [name, `$http_${name.replaceAll('-', '_')}`]);
+  // The templates of versions without this parameter lack the variables.
+  const passed = 'trustUserHeaders' in params ? identity : [];
   return {
     ...shared,
-    ...headersModel(shared, rewrites.length > 0, extraConfig),
+    ...headersModel(shared, rewrites.length > 0, extraConfig, passed),
     extraConfig,
     question: headerSet([...question, ...copied]),
     sites: named.map(siteModel),
@@ -114,6 +125,7 @@ function headersModel(
   { uses, copiedHeaders }: BalancerModel,
   rewrites: boolean,
   snippet: Snippet,
+  withoutRules: readonly HeaderRow[],
 ): HeadersModel {
   const prefix = rewrites ? '$shoal_prefix' : '';
   const rows: HeaderRow[] = [
@@ -130,7 +142,7 @@ function headersModel(
     for (const name of ['User', 'Email', 'Groups'])
       rows.push([`X-Forwarded-${name}`, `$shoal_${name.toLowerCase()}`]);
     rows.push(...['X-Original-URL', 'X-Rewrite-URL', ...copiedHeaders].map(removed));
-  }
+  } else rows.push(...withoutRules);
   const directive = (protocol: string, [name, value, behindProxy = value]: HeaderRow) => {
     const start = `${protocol}_set_header ${name}`;
     return {

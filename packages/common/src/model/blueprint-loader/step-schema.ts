@@ -138,6 +138,7 @@ const archive: JsonSchema = {
   maxBytes: positive,
   maxEntries: positive,
   normalize: { type: 'boolean' },
+  keepPrivate: { type: 'boolean' },
   notify,
 };
 
@@ -209,7 +210,7 @@ export const stepSchema: JsonSchema = {
   required: ['type'],
   discriminator: { propertyName: 'type' },
   oneOf: [
-    step('directory', { path, mode, owner, group: owner }, ['path']),
+    step('directory', { path, mode, owner, group: owner, groupOf: ownerOrTemplate }, ['path']),
     step('file', file, ['path']),
     step('link', { path, target: text, notify }, ['path', 'target']),
     step('group', { name: owner, gid: numericId, system: { type: 'boolean' } }, ['name']),

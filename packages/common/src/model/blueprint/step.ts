@@ -33,6 +33,8 @@ export interface DirectoryStep extends StepBase, Permissions {
   readonly type: 'directory';
   /** Template; absolute. */
   readonly path: string;
+  /** Template for a user whose primary group it gets, instead of `group`. */
+  readonly groupOf?: string;
 }
 
 /**
@@ -178,6 +180,8 @@ export interface ArchiveStep extends StepBase {
   readonly maxEntries?: number;
   /** Undo the effects of the packer's umask, of a Mac, and of a fixed time. Default: false. */
   readonly normalize?: boolean;
+  /** With `normalize`: files that others can't read stay so, unless most files are like that. Default: false. */
+  readonly keepPrivate?: boolean;
   readonly notify?: Notify;
 }
 

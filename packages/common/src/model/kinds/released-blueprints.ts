@@ -99,6 +99,8 @@ type Fault = readonly [blueprint: string, since: string, fixedIn: string, text: 
 const uncountedGrpc = "gRPC calls that fail aren't counted as errors";
 const cutOffFromRedis = "an instance that can't reach a Redis in its needs keeps getting requests";
 const copiedHeaders = 'clients can send the copyHeaders of forwardAuth on other routes';
+const forgedUser = 'clients can name their own user in X-Forwarded-User, unless there is an access rule';
+const forgedAtGateway = 'clients can name their own user in X-Forwarded-User';
 const lostAtNewPort = 'requests fail while a backend changes its port';
 const mixedVersions = 'by default, a split sends a page and its scripts to different backends';
 const hiddenHealth = "by default, a site's /healthz answers 200 even if all its backends are down";
@@ -115,6 +117,8 @@ export const releasedFaults: Readonly<Record<'data' | 'security' | 'other', read
     ['redis', '1.0.0', '1.1.0', 'a node that was removed before others can start alone with outdated data'],
   ],
   security: [
+    ['app', '1.0.0', '1.3.0', 'other services on its nodes can read its release'],
+    ['haproxy', '1.0.0', '1.8.0', forgedUser],
     ['haproxy', '1.5.0', '1.6.0', copiedHeaders, 'copyHeaders'],
     ['haproxy', '1.5.0', '1.7.0', "the password for one route can open another one's", 'passwords'],
     ['keycloak', '1.0.0', '1.1.0', "the mask in an exported realm becomes a client's secret"],
@@ -127,6 +131,11 @@ export const releasedFaults: Readonly<Record<'data' | 'security' | 'other', read
     ],
     ['krakend', '1.0.0', '1.5.0', 'clients can choose their address if no proxy is listed'],
     ['krakend', '1.0.0', '1.5.0', 'every user of the host can read its environment'],
+    ['nginx', '1.0.0', '1.8.0', forgedAtGateway, 'upstreams'],
+    ['nginx', '1.0.0', '1.8.0', forgedAtGateway, 'memberPort'],
+    ['nginx', '1.0.0', '1.8.0', 'it serves dotfiles, such as .git', 'root'],
+    ['nginx', '1.0.0', '1.8.0', 'it serves dotfiles, and other services can read its release', 'upload'],
+    ['nginx-lb', '1.0.0', '1.8.0', forgedUser],
     ['nginx-lb', '1.5.0', '1.6.0', copiedHeaders, 'copyHeaders'],
     ['oauth2-proxy', '1.0.0', '1.1.0', 'the default download, 7.15.1, has known vulnerabilities'],
     ['openldap', '1.0.0', '1.1.0', 'an imported administrator keeps the old password'],
@@ -275,5 +284,23 @@ export const releasedChanges: readonly ReleasedChange[] = [
     since: { nginx: '1.8.0' },
     with: ['upstreams', 'memberPort'],
     text: 'After the update, /healthz goes to the upstreams, and nginx answers /.shoal/health. If a load balancer or a monitor checks /healthz and the upstreams lack that path, update with "blueprint: nginx@1.8.0" and "healthPath: /healthz" in one change',
+  },
+  {
+    name: 'user-headers',
+    since: { haproxy: '1.8.0', 'nginx-lb': '1.8.0', nginx: '1.8.0' },
+    with: ['trustedProxies'],
+    text: 'After the update, X-Forwarded-User of trusted proxies is removed. If they log users in, update with "trustUserHeaders: true" and the new version in "blueprint" in one change',
+  },
+  {
+    name: 'dotfiles',
+    since: { nginx: '1.8.0' },
+    with: ['root', 'upload'],
+    text: 'After the update, /cluster.yaml and names that begin with a dot get a 404, except .well-known. To serve one, first add "location ^~ /.NAME/ { }" to "extraConfig"',
+  },
+  {
+    name: 'email-domains',
+    since: { 'oauth2-proxy': '1.3.0' },
+    with: ['emailDomains'],
+    text: 'If its provider omits email_verified and lets users choose their address, "emailDomains" keeps nobody out. Then require "groups" in each rule login',
   },
 ];
