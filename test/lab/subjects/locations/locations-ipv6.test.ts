@@ -2,6 +2,7 @@ import t from 'tap';
 import { createCluster } from '../../cluster/cluster.js';
 import { run } from '../../machine/command.js';
 import type { Host } from '../../machine/host.js';
+import { ensureRepositoryLayer } from '../../machine/repository-layer.js';
 import { applyRecipe } from '../console/recipe-steps.js';
 
 // Hosts without IPv4, with the default configuration. The agents know the controller by its name.
@@ -18,7 +19,12 @@ async function prepare(host: Host): Promise<void> {
   await host.write('/etc/hosts', `127.0.0.1 localhost\n${lines.join('')}`);
 }
 
-const cluster = await createCluster({ nodes: names.slice(1), prepare });
+const layer = await ensureRepositoryLayer('firewalld', ['firewalld', 'wireguard-tools', 'wireguard-go']);
+const cluster = await createCluster({
+  nodes: names.slice(1),
+  prepare,
+  layers: { node1: layer, node2: layer },
+});
 t.teardown(async () => {
   if (!t.passing()) t.comment(await cluster.journals());
   await cluster.destroy();
@@ -45,6 +51,23 @@ t.test('nginx and nginx-lb listen on IPv6', slow, async (t) => {
   const front = { blueprint: 'nginx-lb', nodes: ['node2'], params: { service: 'page' } };
   await cluster.apply(specOf({ page, front }), 'nginx');
   t.match(await curl('http://node2/'), 'page');
+  await cluster.apply(specOf({}), 'nothing');
+});
+
+t.test("the tunnel works behind firewalld's reverse path filter", slow, async (t) => {
+  const node1 = lab.host('node1');
+  await node1.install('firewalld');
+  await node1.exec('systemctl start firewalld && firewall-cmd --set-default-zone trusted');
+  t.match((await node1.exec('nft list table inet firewalld')).stdout, /fib saddr .* drop/);
+  const front = { blueprint: 'nginx-lb', nodes: ['node2'], params: { service: 'page' } };
+  const spec = { cluster: 'shoal', network: { encryption: 'wireguard' }, services: { page, front } };
+  const { stdout, stderr } = await cluster.apply(JSON.stringify(spec), 'tunnel');
+  t.match(stdout + stderr, 'Traffic between nodes is encrypted.');
+  t.match(await curl('http://node2/'), 'page');
+  const gossip = await lab
+    .host('node2')
+    .exec(['timeout', '5', 'bash', '-c', '< /dev/tcp/node1/9896'], { check: false });
+  t.equal(gossip.code, 0, 'a port outside the tunnel');
   await cluster.apply(specOf({}), 'nothing');
 });
 

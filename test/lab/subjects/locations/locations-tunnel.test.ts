@@ -35,6 +35,10 @@ t.teardown(async () => {
   await cluster.destroy();
 });
 
+// As on Red Hat's systems.
+const pathFilter = '/proc/sys/net/ipv4/conf/host0/rp_filter';
+for (const node of nodes) await node.exec(`echo 1 > ${pathFilter}`);
+
 await controller.copyIn(shopFile, '/root/shop/shop.py');
 const upload = /\S+@sha256:\w+/.exec(
   (await cluster.shoal(['upload', 'add', 'shop', '/root/shop'])).stdout,
@@ -176,6 +180,8 @@ t.test('it turns on under load, through a restart of the controller', step, asyn
   await served(lab, orders, nodes, 20);
   t.comment(`turning it on: ${failuresText(orders.slice(first))}`);
   t.same(await eavesdrop(), { revealing: 0, ports: [9894, 9896] });
+  await west.exec('ip neighbor flush all');
+  t.equal((await curl(east1, west)).code, 0, 'ARP is answered');
   t.match((await east1.exec('wg show shoal0 endpoints')).stdout, `${east2.privateAddress}:9894`);
   t.comment(
     `one download between sites: ${plainSpeed} in plain text, ${await throughput()} with wireguard-go`,
@@ -244,10 +250,15 @@ t.test('it turns off under load', step, async (t) => {
   t.comment(`turning it off: ${failuresText(orders.slice(first))}`);
   t.notMatch(await notices(), 'plain-traffic');
   t.equal(
-    (await west.exec('ls -d /etc/shoal-network /sys/class/net/shoal0; ip rule | grep ^989', { check: false }))
-      .stdout,
+    (
+      await west.exec(
+        'ls -d /etc/shoal-network /etc/wireguard/* /etc/sysctl.d/*shoal* /sys/class/net/shoal0; ip rule | grep ^989',
+        { check: false },
+      )
+    ).stdout,
     '',
   );
+  t.equal((await west.exec(`cat ${pathFilter}`)).stdout, '1\n');
   t.same(await lostOrders(cluster, west, orders), []);
 });
 

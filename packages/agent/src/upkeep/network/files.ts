@@ -1,19 +1,23 @@
+import { dirname } from 'node:path';
 import { formatAddress } from '@shoal/common';
 import { restoreDropin } from '../../converge/render/firewall.js';
 import { tunnelInterface } from '../../membership/own-address.js';
 import { filterRules, filterTable, priorities, routingRules, routingTable } from './rules.js';
 import type { NetworkSetup } from './setup.js';
 
-/** Has all that the units need, so that they work without the agent. Only root can enter it. */
+/** With `tunnelFile`, it has all that the units need to work without the agent. Only root can enter it. */
 export const networkDirectory = '/etc/shoal-network';
 /** A script with the steps that the units and the agent take. */
 export const controlFile: string = `${networkDirectory}/control`;
-export const tunnelFile: string = `${networkDirectory}/wireguard.conf`;
+/** Ubuntu's AppArmor profile lets `wg` read no other folder. */
+export const tunnelFile = '/etc/wireguard/shoal/tunnel.conf';
 export const rulesUnit = 'shoal-network.service';
 export const tunnelUnit = 'shoal-wireguard.service';
 
 const head = '# Written by Shoal. Changes are overwritten.\n';
 const units = '/etc/systemd/system';
+/** Sorts after the files of distributions and of hardening guides. */
+const sysctlFile = '/etc/sysctl.d/zz-shoal-network.conf';
 const dropin = `${units}/nftables.service.d/shoal.network.conf`;
 
 const rulesUnitText = `${head}[Unit]
@@ -75,6 +79,17 @@ update_peers() {
   ${ip} route show table ${routingTable} type unreachable 2> /dev/null | tr -s ' ' '\n' | grep -E '^[0-9a-f]*[.:]' |
     grep -vxFf peers | while read -r gone; do ${ip} route flush table ${routingTable} to "$gone"; done
 }
+# A strict reverse path filter drops the peers' ARP, whose way back leads into the tunnel. The higher value counts.
+ipv4=/proc/sys/net/ipv4/conf
+strict_devices() {
+  for device in $(${ip} -o address show to ${listenHost} | grep ' inet ' | cut -d ' ' -f 2); do
+    [ "$(sort $ipv4/all/rp_filter "$ipv4/$device/rp_filter" | tail -n 1)" != 1 ] || echo "$device"
+  done
+}
+restore_filters() {
+  [ ! -e loosened ] || while read -r device value; do echo "$value" > "$ipv4/$device/rp_filter" || true; done < loosened
+  rm -f loosened ${sysctlFile}
+}
 
 case $1 in
   filter) nft -f rules.nft ;;
@@ -98,15 +113,27 @@ ${rules.map((rule) => `${rule}\n`).join('')}END
     fi
     ip link set ${link} mtu ${mtu} up
     (echo 2 > /proc/sys/net/ipv4/conf/${link}/rp_filter) 2> /dev/null || true
-    wg syncconf ${link} wireguard.conf
+    wg syncconf ${link} ${tunnelFile}
     add_routes '& dev ${link} metric 1'
     ;;
+  loosen)
+    for device in $(strict_devices); do
+      value=$(cat "$ipv4/$device/rp_filter")
+      echo 2 > "$ipv4/$device/rp_filter" || { echo "Set net.ipv4.conf.$device.rp_filter to 2"; exit 1; }
+      echo "$device $value" >> loosened
+      mkdir -p ${dirname(sysctlFile)}
+      { echo ${link}; cut -d ' ' -f 1 loosened; } | sort -u | sed 's|.*|-net/ipv4/conf/&/rp_filter = 2|' > ${sysctlFile}
+    done
+    ;;
+  restore) restore_filters ;;
   disconnect) ip link delete ${link} 2> /dev/null || true ;;
   check)
     nft list chain inet ${filterTable} "$2" > /dev/null
     [ "$(${ip} rule | grep -cE '^(${priorities.join('|')}):')" = ${rules.length} ]
     [ "$(${ip} route show table ${routingTable} 2> /dev/null | wc -l)" = $((2 * $(wc -l < peers))) ]
-    [ ! -e wireguard.conf ] || systemctl --quiet is-active ${tunnelUnit}
+    [ -e ${tunnelFile} ] || exit 0
+    systemctl --quiet is-active ${tunnelUnit}
+    [ -z "$(strict_devices)" ]
     ;;
   remove)
     set +e
@@ -114,7 +141,8 @@ ${rules.map((rule) => `${rule}\n`).join('')}END
     delete_rules
     systemctl --quiet disable --now ${tunnelUnit} ${rulesUnit}
     ${ip} route flush table ${routingTable}
-    rm -rf ${units}/${tunnelUnit} ${units}/${rulesUnit} ${dropin} ${networkDirectory}
+    restore_filters
+    rm -rf ${dirname(tunnelFile)} ${units}/${tunnelUnit} ${units}/${rulesUnit} ${dropin} ${networkDirectory}
     cd / && systemctl daemon-reload
     exit 0
     ;;

@@ -22,6 +22,8 @@ export interface AppliedNetwork extends Pick<NetworkPlan, 'phase' | 'serial'> {
 
 const stateFile = `${networkDirectory}/state.json`;
 const keyFile = `${networkDirectory}/private.key`;
+/** Of 0.4.0. It has the private key. */
+const formerTunnelFile = `${networkDirectory}/wireguard.conf`;
 const ownerFile = `${networkDirectory}/owner`;
 const limit = { timeoutMs: 60_000 };
 /** What PKCS #8 has before the 32 bytes of an X25519 key. */
@@ -131,9 +133,11 @@ export class NetworkHost {
       await control('connect');
     }
     await control(needsAll ? 'route' : 'peers');
-    if (hasTunnel || !existsSync(tunnelFile)) return;
+    await control(hasTunnel ? 'loosen' : 'restore');
+    await rm(formerTunnelFile, { force: true });
+    if (hasTunnel || !existsSync(keyFile)) return;
     await systemctl('disable', '--now', tunnelUnit);
-    for (const path of [keyFile, tunnelFile]) await rm(path, { force: true });
+    for (const path of [dirname(tunnelFile), keyFile]) await rm(path, { force: true, recursive: true });
   }
 
   async #installPrograms(hasTunnel: boolean): Promise<void> {
@@ -164,7 +168,8 @@ export class NetworkHost {
 
 async function writeChanged(path: string, text: string): Promise<boolean> {
   if ((await readIfExists(path)) === text) return false;
-  await mkdir(dirname(path), { recursive: true });
-  await writeFileAtomic(path, text, { mode: path.startsWith(networkDirectory) ? 0o600 : 0o644 });
+  const isPrivate = path === tunnelFile || path.startsWith(networkDirectory);
+  await mkdir(dirname(path), { recursive: true, ...(isPrivate && { mode: 0o700 }) });
+  await writeFileAtomic(path, text, { mode: isPrivate ? 0o600 : 0o644 });
   return true;
 }

@@ -12,6 +12,11 @@ export const filterTable = 'shoal_network';
 
 /** The bit that marks connections to this host's announced address. */
 const ownMark = '0x08000000';
+/**
+ * The bits that mark how an IPv6 packet from a peer has arrived. A reverse path filter, such as firewalld's, looks up
+ * the way back without ports, but with the mark.
+ */
+const [plainMark, tunnelMark] = ['0x02000000', '0x04000000'];
 const tunnel = `"${tunnelInterface}"`;
 
 /** Lines for `ip -batch` that choose the packets for the tunnel. */
@@ -20,13 +25,17 @@ export function routingRules(setup: NetworkSetup): string[] {
   const [probes, exempt, own, foreign, forwarded, end] = priorities;
   const [use, skip] = [`lookup ${routingTable}`, `goto ${end}`];
   // Small systems have no names for protocols: 17 is UDP.
-  const probing = [`${probes} ipproto 17 dport ${tunnelProbePort} ${use}`];
+  const probing = [
+    `${probes} ipproto 17 dport ${tunnelProbePort} ${use}`,
+    ...(setup.family === 6 ? [`${probes} fwmark ${tunnelMark}/${tunnelMark} ${use}`] : []),
+  ];
   const moving = [
     `${end} nop`,
     ...setup.outside.flatMap((port) => [
       `${exempt} dport ${port} ${skip}`,
       `${exempt} sport ${port} ${skip}`,
     ]),
+    ...(setup.family === 6 ? [`${exempt} fwmark ${plainMark}/${plainMark} ${skip}`] : []),
     // VRRP belongs to the local network.
     `${exempt} ipproto 112 ${skip}`,
     `${own} from ${setup.listenHost} ${use}`,
@@ -81,6 +90,20 @@ function translation({ family, host, listenHost, shortcuts }: NetworkSetup): Cha
   };
 }
 
+/** The marks only last while filters look at the packet, so that they route nothing. */
+function arrivalMarks({ family, phase }: NetworkSetup): Chains {
+  if (phase === 'off' || family === 4) return {};
+  return {
+    'filter prerouting -360': [
+      `ip6 saddr @peers iifname ${tunnel} meta mark set mark | ${tunnelMark}`,
+      `ip6 saddr @peers iifname != ${tunnel} meta mark set mark | ${plainMark}`,
+    ],
+    'filter prerouting 300': [
+      `ip6 saddr @peers meta mark set mark & ${~(Number(plainMark) | Number(tunnelMark)) >>> 0}`,
+    ],
+  };
+}
+
 /** Holds even if the routes are gone. */
 function refusal({ family, phase, host, listenHost }: NetworkSetup): Chains {
   if (phase === 'off') return {};
@@ -124,9 +147,10 @@ function refusal({ family, phase, host, listenHost }: NetworkSetup): Chains {
 
 /** A file for `nft -f`, and a word by which the loaded table can be recognized. */
 export function filterRules(setup: NetworkSetup): { readonly text: string; readonly digest: string } {
-  const set = (name: string, type: string, all: readonly unknown[]): string =>
-    `  set ${name} {\n    type ${type}\n${all.length > 0 ? `    elements = { ${all.join(', ')} }\n` : ''}  }\n`;
-  const chains = Object.entries({ ...refusal(setup), ...translation(setup) }).map(([place, rules], index) => {
+  const set = (name: string, type: string, elements: readonly unknown[]): string =>
+    `  set ${name} {\n    type ${type}\n${elements.length > 0 ? `    elements = { ${elements.join(', ')} }\n` : ''}  }\n`;
+  const all = { ...refusal(setup), ...translation(setup), ...arrivalMarks(setup) };
+  const chains = Object.entries(all).map(([place, rules], index) => {
     const [type, hook, priority] = place.split(' ');
     const lines = [`type ${type} hook ${hook} priority ${priority}; policy accept;`, ...rules];
     return `  chain ${hook}${index} {\n${lines.map((line) => `    ${line}\n`).join('')}  }\n`;
