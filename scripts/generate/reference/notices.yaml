@@ -262,16 +262,16 @@ Nodes:
 Network:
   plain-traffic:
     shows: ["Traffic … crosses between sites or public addresses as plain text"]
-    means: Services connect to each other without TLS, and their nodes are in different sites or have public addresses. Anyone on the way can read passwords and cookies.
-    remedy: "[Encrypt the traffic between nodes](../guides/encryption.md). If your own VPN already does, set `network.encryption` to `external`."
+    means: The spec turns encryption off. Services connect to each other without TLS, and their nodes are in different sites or have public addresses. Anyone on the way can read passwords and cookies.
+    remedy: "Remove `encryption: none`, so that Shoal [encrypts the traffic](../guides/encryption.md). If your own VPN already does, write `external`."
   ports-open:
     shows: ["Strangers can connect to … unless a firewall stops them"]
     means: A service on a node with a public address has ports that only the cluster needs, and Shoal doesn't close them. Shoal doesn't know your provider's firewall.
     remedy: "[Close them with `publicPorts`](../guides/backend-ports.md#close-internal-ports). List those that clients outside the cluster need."
   encryption-pending:
     shows: ["Traffic between nodes isn't encrypted yet", "The tunnel between nodes is being turned off"]
-    means: Turning the tunnel on or off takes several phases, and each needs all nodes. The message says what stops the next one.
-    remedy: Remove that obstacle. The change then continues by itself. `shoal network --wait` follows it.
+    means: Turning the tunnel on or off takes several phases, and each needs all nodes. The message says what stops the next one. Meanwhile, changes can't add links that would leave a private network as plain text.
+    remedy: Remove that obstacle. The change then continues by itself. `shoal network --wait` follows it. To do without a tunnel, set `network.encryption` to `none` or `external`.
   tunnel-failing:
     shows: ["Services on some nodes can't reach each other"]
     means: The tunnel carries the services' traffic, but doesn't work between some nodes. Shoal never falls back to plain text.

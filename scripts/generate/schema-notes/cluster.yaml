@@ -116,7 +116,7 @@ offSite.restore:
   description: What a service does if it has backups, but no data. It can stop and ask, restore the newest backup, or start empty. The last two pause backups.
   default: ask
 network: How the services on different nodes reach each other.
-network.encryption: With wireguard, their traffic goes through a tunnel. With external, your own network already encrypts it. Only external and none turn a tunnel off; without this key, it stays as it is.
+network.encryption: With wireguard, their traffic goes through a tunnel. With external, your own network already encrypts it. Without this key, the tunnel starts once nodes have public addresses or several sites. Only external and none turn it off.
 network.port: { description: The tunnel's UDP port on each node., default: 9894 }
 network.mtu:
   description: The largest packet in the tunnel, in bytes. The network must carry 60 more, or 80 with IPv6.

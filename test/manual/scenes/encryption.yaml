@@ -3,4 +3,4 @@ setup: |
   echo '{ cluster: shoal, services: {} }' > cluster.yaml
   shoal apply cluster.yaml
 needsHosts:
-  Turn it on: only real nodes have tunnels
+  Check it: only real nodes have tunnels

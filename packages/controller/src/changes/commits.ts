@@ -22,6 +22,7 @@ import { allStaged } from '../base/store/staged.js';
 import type { Transaction } from '../base/store/store.js';
 import { networkWarnings } from '../fleet/network/exposure.js';
 import type { NetworkNodes } from '../fleet/network/network-node.js';
+import { PlainLinkGuard } from '../fleet/network/plain-link-guard.js';
 import { policyOf } from '../fleet/rollout/policy.js';
 import type { Rollouts } from '../fleet/rollout/rollouts.js';
 import { beginRollout } from '../fleet/rollout/state.js';
@@ -106,6 +107,7 @@ export interface Change extends SpecText, Reach {
 /** Stores a change as the next revision together with its audit record, and starts its rollout. */
 export class Commits {
   readonly #deps: CommitsDeps;
+  readonly #plainLinks = new PlainLinkGuard();
 
   constructor(deps: CommitsDeps) {
     this.#deps = deps;
@@ -166,6 +168,11 @@ export class Commits {
       ? []
       : await this.#deps.losses.check(decided, actor.name, mayRevert, input.reverts, input.subset?.services);
     const running = wanted === 0 ? undefined : await this.#deps.manifests.content(wanted);
+    // Restores, renames and moves bring their own secrets, and must never wait for the tunnel.
+    if (input.secrets === undefined || input.audited?.operation === 'service.scale') {
+      const change = { content: decided, before: running, isScoped: actor.scope !== undefined };
+      this.#plainLinks.check(change, this.#deps.nodes, now());
+    }
     const removed = removedDatabaseWarnings(running, content);
     const warnings = [
       ...creation.warnings,

@@ -87,6 +87,7 @@ export class DirectoryLab {
   /** Applies one spec with these parts, and returns the command's output. */
   async apply(parts: readonly ReturnType<Subject['spec']>[], check = true): Promise<string> {
     const spec = `cluster: shoal
+network: { encryption: external }
 rollout: { strategy: all-at-once, nodeDeadline: 10m }
 create:
   secrets: [${parts.flatMap(({ secrets }) => secrets).join(', ')}]

@@ -53,6 +53,7 @@ export class DatabaseSites {
   /** `params`: further ones of the database, in YAML's flow style. */
   spec(params: string): string {
     return `cluster: shoal
+network: { encryption: external }
 rollout: { strategy: all-at-once, nodeDeadline: 4m, gate: { observe: 0s } }
 create: { secrets: [db], certificates: { db: { hosts: [postgresql.internal] } } }
 services:

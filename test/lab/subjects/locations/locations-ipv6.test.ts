@@ -2,7 +2,7 @@ import t from 'tap';
 import { createCluster } from '../../cluster/cluster.js';
 import { run } from '../../machine/command.js';
 import type { Host } from '../../machine/host.js';
-import { ensureRepositoryLayer } from '../../machine/repository-layer.js';
+import { ensurePreinstalledLayers, ensureRepositoryLayer } from '../../machine/repository-layer.js';
 import { applyRecipe } from '../console/recipe-steps.js';
 
 // Hosts without IPv4, with the default configuration. The agents know the controller by its name.
@@ -19,7 +19,11 @@ async function prepare(host: Host): Promise<void> {
   await host.write('/etc/hosts', `127.0.0.1 localhost\n${lines.join('')}`);
 }
 
-const layer = await ensureRepositoryLayer('firewalld', ['firewalld', 'wireguard-tools', 'wireguard-go']);
+const repository = await ensureRepositoryLayer('firewalld', ['firewalld', 'wireguard-tools', 'wireguard-go']);
+const layer = await ensurePreinstalledLayers('firewalld-installed', repository, {
+  packages: ['firewalld'],
+  units: ['firewalld'],
+});
 const cluster = await createCluster({
   nodes: names.slice(1),
   prepare,
@@ -56,7 +60,6 @@ t.test('nginx and nginx-lb listen on IPv6', slow, async (t) => {
 
 t.test("the tunnel works behind firewalld's reverse path filter", slow, async (t) => {
   const node1 = lab.host('node1');
-  await node1.install('firewalld');
   await node1.exec('systemctl start firewalld && firewall-cmd --set-default-zone trusted');
   t.match((await node1.exec('nft list table inet firewalld')).stdout, /fib saddr .* drop/);
   const front = { blueprint: 'nginx-lb', nodes: ['node2'], params: { service: 'page' } };

@@ -60,7 +60,8 @@ const services: Record<string, object> = {
 };
 
 async function apply(changes: Record<string, object>, gate: object = { observe: '0s' }): Promise<string> {
-  const spec = { cluster: 'shoal', rollout: { gate }, services: Object.assign(services, changes) };
+  const network = { encryption: 'external' };
+  const spec = { cluster: 'shoal', network, rollout: { gate }, services: Object.assign(services, changes) };
   const { stdout, stderr } = await cluster.apply(JSON.stringify(spec), 'a test', { timeoutMs: 400_000 });
   return stdout + stderr;
 }

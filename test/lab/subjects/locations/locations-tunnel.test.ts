@@ -16,7 +16,7 @@ import {
   startVisitors,
 } from './shop-scene.js';
 
-// A running cluster with a database turns encryption on and off. Two of its three nodes are behind NAT.
+// A cluster with a database gets encryption unasked, and turns it off and on while it runs. Two of its three nodes are behind NAT.
 
 t.setTimeout(2_400_000);
 const layer = await ensureSiteLayers();
@@ -114,12 +114,17 @@ const blockTunnel = (host: Host) =>
   ]);
 const step = { bail: true, timeout: 900_000 };
 
+t.test('a spec without a setting is encrypted from the start', step, async (t) => {
+  await apply('{}');
+  t.match(await view(), { isEncrypted: true, encryption: 'wireguard' });
+});
+
 t.test('the plan and the doctor name plain traffic and open ports', step, async (t) => {
-  await controller.write('/root/open.yaml', spec());
+  await controller.write('/root/open.yaml', spec('{ encryption: none }'));
   const { stdout, stderr } = await cluster.shoal(['plan', '/root/open.yaml']);
   t.match(stdout + stderr, 'Traffic from lb to shop crosses between sites or public addresses as plain text');
   t.match(stdout + stderr, 'Strangers can connect to ports 2479, 2480, 5432, 8008, 8009 of db');
-  await apply('{}');
+  await apply('{ encryption: none }');
   await askNode(cluster, west, 'https://shop.example/create');
   const doctor = (await cluster.shoal(['doctor'], { check: false })).stdout;
   t.match(doctor, 'as plain text');
@@ -152,7 +157,7 @@ t.test(
   async (t) => {
     const first = orders.length;
     await east2.exec('systemctl stop shoal-agent');
-    t.match(await begin('{ encryption: wireguard }'), "Encryption can't start yet. east-2 is offline");
+    t.match(await begin('{}'), "Encryption can't start yet. east-2 is offline");
     t.match(await obstacle(/east-2 is offline/), { phase: 'off', isEncrypted: false });
     await blockTunnel(west);
     await east2.exec('systemctl start shoal-agent');
@@ -166,13 +171,20 @@ t.test(
       async () => /encryption-pending: .*isn't encrypted yet.*network.mtu/.test(await notices()),
       { what: 'the notice', ...patient },
     );
+    const link = `  page: { blueprint: nginx, nodes: [east-1], params: { listenPort: 8082 } }
+  jobs: { blueprint: app, nodes: [west-1], params: { tasksOnly: true, environment: { PAGE: { address: page } } } }
+`;
+    await controller.write('/root/link.yaml', spec('{}', closed) + link);
+    const refused = await cluster.shoal(['apply', '/root/link.yaml'], { check: false, timeoutMs: 120_000 });
+    t.comment(`${refused.stderr}${await notices()}`);
+    t.match(refused, { code: 5, stderr: /from jobs to page would leave the private network.*network.mtu/ });
     t.equal(failuresText(orders.slice(first)).split(' ')[0], '0', 'no request failed');
   },
 );
 
 t.test('it turns on under load, through a restart of the controller', step, async (t) => {
   const [first, began] = [orders.length, Date.now()];
-  await begin('{ encryption: wireguard, mtu: 1200 }');
+  await begin('{ mtu: 1200 }');
   await controller.exec('systemctl restart shoal-controller');
   const text = await settle();
   t.comment(`${text}encrypted after ${((Date.now() - began) / 1000).toFixed(0)} s`);
@@ -188,6 +200,7 @@ t.test('it turns on under load, through a restart of the controller', step, asyn
   );
   t.same(await lostOrders(cluster, west, orders), []);
   t.notMatch(await notices(), /plain-traffic|encryption-pending|tunnel-failing/);
+  await apply('{ encryption: wireguard, mtu: 1200 }');
   t.match(await apply('{}'), 'The tunnel between nodes stays on');
   t.match(await view(), { isEncrypted: true, encryption: 'wireguard' });
 });

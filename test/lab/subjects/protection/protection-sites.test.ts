@@ -20,6 +20,7 @@ let outside: Host;
 
 const spec = `
 cluster: shoal
+network: { encryption: external }
 rollout: { gate: { observe: 0s } }
 services:
   web:

@@ -81,3 +81,33 @@ t.test('a phase is confirmed only once it is in force, and a failure is retried'
   await until('the retry', () => network.report().serial === 4);
   t.match(network.report(), { phase: 'moved', problem: /^$/ });
 });
+
+t.test("a host behind NAT keeps its own rules if it can't begin a trial", async (t) => {
+  const calls: string[] = [];
+  const own = { name: 'own', site: 'east', host: '127.88.0.1', listenHost: '127.88.0.2', gossipPort: 9896 };
+  const network = new NodeNetwork({
+    logger: createLogger({ name: 'test', level: 'silent' }),
+    host: {
+      ...{ publicKey: '', implementation: '', greeted: async () => new Set<string>() },
+      load: async () => undefined,
+      remove: async () => void calls.push('remove'),
+      async apply({ phase }) {
+        if (phase === 'trial') throw new Error('no wg');
+        calls.push(phase);
+      },
+    },
+    order: () => ({
+      clusterId: 'one',
+      list: new Map([['own', { site: 'east', host: own.host, isTranslated: true }]]),
+      plan: { phase: 'trial', serial: 1, port: 9894, mtu: 1380, outside: [], privateAddresses: true },
+    }),
+    own: () => own,
+    living: () => new Set(),
+    answers: async () => false,
+    changed: () => {},
+  });
+  t.teardown(() => network.stop());
+  await network.start();
+  await until('the problem', () => network.problem === 'no wg');
+  t.equal(calls[0], 'off');
+});

@@ -37,7 +37,7 @@ export interface NodeNetworkDeps {
 }
 
 /** In milliseconds. */
-const [soonMs, retryMs, routineMs] = [500, 3000, 15_000];
+const [soonMs, retryMs, routineMs, longestRetryMs] = [500, 3000, 15_000, 300_000];
 const reportedFailures = 10;
 
 /** Keeps this host's tunnel and its ways to its neighbors as the controller's list says, and measures them. */
@@ -50,6 +50,8 @@ export class NodeNetwork {
   #applied: AppliedNetwork | undefined;
   #isActive = false;
   #problem = '';
+  /** When the problem began, by `performance.now()`. */
+  #failingSince = 0;
   #reported = '';
   #timer: NodeJS.Timeout | undefined;
   #round: Promise<void> | undefined;
@@ -116,6 +118,7 @@ export class NodeNetwork {
       const problem = await this.#converge().then(() => '', problemOf);
       if (problem !== '' && problem !== this.#problem)
         this.#deps.logger.error({ reason: problem }, 'setting up the network between nodes failed; retrying');
+      if (this.#problem === '') this.#failingSince = performance.now();
       this.#problem = problem;
       this.#publish();
     });
@@ -135,7 +138,14 @@ export class NodeNetwork {
     if (setup === undefined) await host?.remove();
     else if (host === undefined)
       throw new Error('its agent needs systemd, and the right to change the network (CAP_NET_ADMIN)');
-    else await host.apply(setup, state);
+    else
+      await host.apply(setup, state).catch(async (error: unknown) => {
+        // A trial that can't begin must not cost a host behind NAT the ways to its own address and its neighbors.
+        const isFirst = plan.phase === 'trial' && (before?.phase ?? 'off') === 'off';
+        const plain = isFirst && networkSetup({ ...plan, phase: 'off' }, list, own, verified);
+        if (plain) await host.apply(plain, { ...state, phase: 'off', serial: before?.serial ?? 0 });
+        throw error;
+      });
     if (plan.phase !== (before?.phase ?? 'off'))
       logger.info({ phase: plan.phase }, 'the tunnel is in a new phase');
     this.#applied = state;
@@ -165,7 +175,11 @@ export class NodeNetwork {
     ]);
     await this.#apply();
     if (hasNewNeighbor || order()?.list !== current.list) return soonMs;
-    const wanted = this.#problem || this.report().failures?.length ? retryMs : routineMs;
+    // A trial can fail for months, and each attempt to install its packages holds up those of services.
+    const lastedMs =
+      this.#problem && current.plan.phase === 'trial' ? performance.now() - this.#failingSince : 0;
+    const againMs = Math.min(longestRetryMs, Math.max(retryMs, lastedMs / 2));
+    const wanted = this.#problem || this.report().failures?.length ? againMs : routineMs;
     return Math.max(soonMs, Math.min(wanted, this.#neighbors.dueAt - performance.now()));
   }
 

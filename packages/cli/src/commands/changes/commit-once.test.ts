@@ -27,6 +27,19 @@ async function lose(since: object[] | Error, changed = true) {
   return { ...result, sent };
 }
 
+t.test('a commit is sent again while the tunnel starts, until that has failed', async (t) => {
+  const reasons = ['encryption-pending', 'encryption-blocked'] as const;
+  const notes: string[] = [];
+  let sent = 0;
+  const send = () => Promise.reject(new ShoalError(reasons[sent++] ?? 'spec-outdated', 'No tunnel'));
+  const client = { hasFailover: false } as ControllerClient;
+  await t.rejects(commitOnce({ note: (text) => notes.push(text) }, client, { send }), {
+    reason: reasons[1],
+    message: 'No tunnel',
+  });
+  t.match(notes, [/^Waiting for the tunnel/]);
+});
+
 t.test('a commit whose answer was lost', async (t) => {
   const committed = { revision: 2, changed: true };
   t.same(await lose([revision(3, 'bob'), revision(2)]), { ...committed, sent: 1 }, 'is found');

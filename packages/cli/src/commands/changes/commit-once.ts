@@ -1,3 +1,4 @@
+import { setTimeout as sleep } from 'node:timers/promises';
 import {
   type ApplyResult,
   contentHash,
@@ -17,10 +18,30 @@ export interface Commit {
   readonly partial?: { readonly reason: string; readonly services: readonly string[] };
 }
 
+type Context = Pick<CommandContext, 'note'> & Partial<Pick<CommandContext, 'interrupted'>>;
 type Client = Pick<ControllerClient, 'call' | 'hasFailover'>;
 
 /** Errors of a leader that failed during the commit. */
 const interruptions = ['change-outcome-unknown', 'etcd-write-unknown', 'etcd-fenced'];
+
+/** In milliseconds. The nodes may have to install the tunnel's packages first. */
+const [tunnelRetryMs, tunnelWaitMs] = [2000, 300_000];
+
+/** Sends a change again while it waits for the tunnel between nodes. */
+async function sendPatiently(context: Context, commit: Commit): Promise<ApplyResult> {
+  const end = performance.now() + tunnelWaitMs;
+  for (let tries = 0; ; tries += 1) {
+    try {
+      return await commit.send();
+    } catch (thrown) {
+      if (ShoalError.from(thrown).reason !== 'encryption-pending' || performance.now() > end) throw thrown;
+      if (tries === 0) context.note('Waiting for the tunnel between nodes, which this change needs ...');
+      await sleep(tunnelRetryMs, undefined, { signal: context.interrupted }).catch(() =>
+        Promise.reject(thrown),
+      );
+    }
+  }
+}
 
 /**
  * Commits a revision. If the leader fails meanwhile, it asks the next one whether the revision exists, and sends
@@ -28,15 +49,11 @@ const interruptions = ['change-outcome-unknown', 'etcd-write-unknown', 'etcd-fen
  *
  * @throws ShoalError of the commit; `conflict` if it was lost and others have committed since
  */
-export async function commitOnce(
-  context: Pick<CommandContext, 'note'>,
-  client: Client,
-  commit: Commit,
-): Promise<ApplyResult> {
-  if (!client.hasFailover) return commit.send();
+export async function commitOnce(context: Context, client: Client, commit: Commit): Promise<ApplyResult> {
+  if (!client.hasFailover) return sendPatiently(context, commit);
   const before = (await client.call('revision.list', { limit: 1 })).revisions[0]?.number ?? 0;
   try {
-    return await commit.send();
+    return await sendPatiently(context, commit);
   } catch (thrown) {
     if (!interruptions.includes(ShoalError.from(thrown).reason)) throw thrown;
     context.note('The controller stopped answering. Checking whether the revision was committed ...');
@@ -53,14 +70,14 @@ export async function commitOnce(
       );
   }
   context.note("It wasn't committed. Sending it again ...");
-  const applied = await commit.send();
+  const applied = await sendPatiently(context, commit);
   // If only a follower failed, the leader may have finished the first request in the meantime.
   return { ...applied, changed: applied.revision > before };
 }
 
 /** `commitOnce` for `spec.apply`. */
 export function applyOnce(
-  context: Pick<CommandContext, 'note'>,
+  context: Context,
   client: Client,
   input: OperationInput<'spec.apply'>,
 ): Promise<ApplyResult> {

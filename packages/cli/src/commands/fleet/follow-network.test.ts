@@ -10,7 +10,7 @@ const specs = ['', plain, ...Array(2).fill(`${plain}network: { encryption: wireg
 /** A controller that shows these views in turn, and then stays at the last one. */
 function fixture(views: object[]) {
   const printed: string[] = [];
-  const call = async (name: string, { number = 0 }) =>
+  const call = async (name: string, { number = 1 }) =>
     name === 'revision.get' ? { spec: specs[number] } : views.length > 1 ? views.shift() : views[0];
   const context = {
     interrupted: new AbortController().signal,
@@ -31,6 +31,12 @@ t.test('a revision that turns encryption on waits for its last phase', async (t)
 t.test("a later revision doesn't wait for it", async (t) => {
   const { context, client, printed } = fixture([stuck]);
   await awaitEncryption(context, client, { revision: 3, from: 2 });
+  t.strictSame(printed, []);
+});
+
+t.test("an unchanged spec doesn't wait for a tunnel that it never asked for", async (t) => {
+  const { context, client, printed } = fixture([stuck]);
+  await awaitEncryption(context, client, undefined, 100);
   t.strictSame(printed, []);
 });
 

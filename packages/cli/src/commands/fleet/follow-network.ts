@@ -75,7 +75,7 @@ export async function followNetwork(
 }
 
 /**
- * The tunnel's phases only begin with a rollout, and outlast it. Without `rollout`, it waits whoever changed the setting.
+ * The tunnel's phases only begin with a rollout, and outlast it. Without `rollout`, it waits whoever wrote the setting.
  * `timeoutMs`: default: each phase has its own limit.
  */
 export async function awaitEncryption(
@@ -89,17 +89,18 @@ export async function awaitEncryption(
     if (ShoalError.from(error).code !== 'permission_denied') throw error;
   });
   if (view === undefined || view.isSettled) return;
-  if (rollout !== undefined && !(await changesNetwork(client, rollout))) return;
+  if (!(await asksForIt(client, rollout))) return;
   const settled = await followNetwork(context, client, timeoutMs === undefined ? { phaseMs } : { timeoutMs });
   context.progress(() => `${stateText(settled)}\n`);
 }
 
-/** A tunnel that is stuck must not fail another team's release. */
-async function changesNetwork(client: Client, { revision, from }: Pick<RolloutView, 'revision' | 'from'>) {
-  const networkOf = async (number: number) =>
-    number === 0
-      ? undefined
-      : (await parseSpecAsync((await client.call('revision.get', { number })).spec, `revision ${number}`))
-          .network;
-  return !isDeepStrictEqual(await networkOf(revision), await networkOf(from));
+/** A tunnel that is stuck must fail neither another team's release, nor a spec that only has it by default. */
+async function asksForIt(client: Client, rollout?: Pick<RolloutView, 'revision' | 'from'>): Promise<boolean> {
+  const networkOf = async (number?: number) => {
+    if (number === 0) return undefined;
+    const { spec } = await client.call('revision.get', number === undefined ? {} : { number });
+    return (await parseSpecAsync(spec, 'the spec')).network;
+  };
+  const [next, before] = [await networkOf(rollout?.revision), await networkOf(rollout?.from ?? 0)];
+  return (next?.encryption ?? before?.encryption) !== undefined && !isDeepStrictEqual(next, before);
 }

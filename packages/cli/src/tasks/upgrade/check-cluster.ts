@@ -1,4 +1,11 @@
-import { paramLayers, parseSpecAsync, plainSecrets, ShoalError, type UpgradeStep } from '@shoal/common';
+import {
+  leavesPrivateNetwork,
+  paramLayers,
+  parseSpecAsync,
+  plainSecrets,
+  ShoalError,
+  type UpgradeStep,
+} from '@shoal/common';
 import type { ControllerClient } from '../../client/client.js';
 import { clusterSteps, skippedRelease } from './cluster-steps.js';
 
@@ -11,7 +18,7 @@ function absent(thrown: unknown): undefined {
 export async function checkCluster(client: ControllerClient): Promise<UpgradeStep[]> {
   const skipped = skippedRelease((await client.call('upgrade.get', {})).controller);
   if (skipped) return [skipped];
-  const [{ blueprints }, newest, { defaults }, { nodes }, { tokens }, alerts, { services }, { drifts }] =
+  const [{ blueprints }, newest, { defaults }, network, { tokens }, alerts, { services }, { drifts }] =
     await Promise.all([
       client.call('blueprint.list', {}),
       client.call('revision.get', {}).catch(absent),
@@ -47,7 +54,8 @@ export async function checkCluster(client: ControllerClient): Promise<UpgradeSte
     spec,
     builtin,
     missingDefaults: defaults.filter(({ state }) => state === 'off'),
-    hasPrivateAddresses: nodes.some(({ privateAddress }) => privateAddress !== ''),
+    needsTunnel: !network.isEncrypted && leavesPrivateNetwork(network.nodes),
+    hasPrivateAddresses: network.nodes.some(({ privateAddress }) => privateAddress !== ''),
     stopped: services.filter(({ members }) => members['stopped']).map(({ name }) => name),
     drifted: [...new Set(drifts.map(({ service }) => service))],
     orphanedTokens: notices.flatMap(({ code, subject }) =>

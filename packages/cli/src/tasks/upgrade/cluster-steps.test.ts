@@ -21,6 +21,7 @@ function stepsOf(services: Record<string, Params>, more: Partial<ClusterFacts> =
     builtin,
     missingDefaults: [],
     hasPrivateAddresses: false,
+    needsTunnel: false,
     hasJoinToken: false,
     hasAlertReceivers: false,
     orphanedTokens: [],
@@ -31,6 +32,11 @@ function stepsOf(services: Record<string, Params>, more: Partial<ClusterFacts> =
   };
   return clusterSteps(facts).map(({ name, services, stops }) => `${name}${stops ? '!' : ''}: ${services}`);
 }
+
+t.test('a cluster is told about the tunnel, unless its spec has decided', async (t) => {
+  t.same(stepsOf({}, { needsTunnel: true }), ['tunnel: ']);
+  t.same(stepsOf({}, { needsTunnel: true, spec: { services: {}, network: { encryption: 'none' } } }), []);
+});
 
 t.test('a cluster only gets the steps that concern it', (t) => {
   t.same(

@@ -21,6 +21,8 @@ export interface ClusterFacts {
   readonly missingDefaults: readonly Pick<SaferDefault, 'name' | 'effect'>[];
   /** A node has a private address besides the one that it announces, so it may be behind NAT. */
   readonly hasPrivateAddresses: boolean;
+  /** Nodes have public addresses or several sites, and no tunnel. */
+  readonly needsTunnel: boolean;
   /** A token is active with which nodes can join. */
   readonly hasJoinToken: boolean;
   readonly hasAlertReceivers: boolean;
@@ -106,6 +108,13 @@ function plainSecretSteps({ withPlainSecrets: services }: ClusterFacts): Upgrade
   return services.length === 0 ? [] : [{ name: 'plain-secrets', services, text, stops: false }];
 }
 
+const tunnel: UpgradeStep = {
+  name: 'tunnel',
+  services: [],
+  text: 'The nodes have public addresses or several sites, so they will install WireGuard, and encrypt their traffic once its trial has passed. Allow UDP port 9894 between them. To do without, first apply "network: { encryption: none }", or "external" for your own VPN',
+  stops: false,
+};
+
 function stoppedServices({ stopped }: ClusterFacts): UpgradeStep[] {
   const text =
     'A deploy or apply that only reaches stopped instances now exits with 5. Its release is still installed';
@@ -130,6 +139,7 @@ export function clusterSteps(facts: ClusterFacts): UpgradeStep[] {
     ...(facts.hasAlertReceivers ? [moreAlerts] : []),
     ...suspendedTokens(facts),
     ...plainSecretSteps(facts),
+    ...(facts.needsTunnel && facts.spec.network?.encryption === undefined ? [tunnel] : []),
     ...stoppedServices(facts),
     ...driftedServices(facts),
     ...updateSteps(facts.builtin),

@@ -154,7 +154,6 @@ export function expose(
     builder.append([...params, 'sites'], { hosts: host ? [host] : [], tls, backend: key });
     if (Number(present) !== tlsPort) builder.set([...params, 'tlsPort'], tlsPort);
     builder.balancer = shared.name;
-    builder.uses(shared.nodes);
     return;
   }
   if (balancer && balancer !== newService)

@@ -26,7 +26,6 @@ export class RecipeBuilder implements Answers {
   /** The existing load balancer that gets a virtual host. */
   balancer: string | undefined;
   readonly #edits: SpecEdit[] = [];
-  readonly #used: NodeSelector[] = [];
   readonly #passwords: Record<string, string> = {};
   /** What this builder has handed out. */
   readonly #ports: Set<number>;
@@ -85,21 +84,6 @@ export class RecipeBuilder implements Answers {
       params: { ...params, ...Object.fromEntries(moved) },
     };
     this.set(['services', this.name + suffix], service);
-    this.uses(nodes);
-  }
-
-  /** Encrypts the traffic between the nodes that the recipe uses if they need that, unless the spec has decided. */
-  uses(nodes: NodeSelector): void {
-    const { spec, nodes: all = [] } = this.around;
-    this.#used.push(nodes);
-    const used = nodesOn(this.around, ...this.#used);
-    const isDecided =
-      spec.network?.encryption !== undefined || this.#edits.some(({ path }) => path[0] === 'network');
-    if (isDecided || used.length < 2 || !usePublicNetwork(used) || !canFilter(all)) return;
-    this.set(['network', 'encryption'], 'wireguard');
-    this.notes.push(
-      'The nodes have public addresses or several sites, so the spec encrypts the traffic between all nodes. Allow UDP port 9894 between them.',
-    );
   }
 
   /** Keeps `port` from being handed out. */

@@ -32,9 +32,8 @@ t.test('within one private network, a recipe adds nothing', async (t) => {
   t.notMatch(JSON.stringify(spec), /network|publicPorts|preferSite/);
 });
 
-t.test('public addresses get encryption and closed ports', async (t) => {
-  const { network, services } = specOf(application, ['a [2001:db8::1]:9896', 'a [2001:db8::2]:9896']);
-  t.same(network, { encryption: 'wireguard' });
+t.test('public addresses get closed ports', async (t) => {
+  const { services } = specOf(application, ['a [2001:db8::1]:9896', 'a [2001:db8::2]:9896']);
   t.same(
     Object.entries(services).map(([name, { publicPorts }]) => [name, publicPorts]),
     [
@@ -48,7 +47,6 @@ t.test('public addresses get encryption and closed ports', async (t) => {
 
 t.test('several sites also get local traffic, and a voter on request', async (t) => {
   t.match(specOf(application, twoSites, { voter: 'n3' }), {
-    network: { encryption: 'wireguard' },
     services: {
       shop: { nodes: { length: 2 } },
       'shop-db': { nodes: ['n1', 'n2', 'n3'], params: { voters: ['n3'] } },
@@ -64,13 +62,6 @@ t.test('a gateway at several sites calls the instances at its own', async (t) =>
     specOf(gateway, places, { service: 'users', path: '/' }, { services }).services['shop']?.params;
   t.match(paramsAt(twoSites), { service: 'users', preferSite: true });
   t.equal(paramsAt(['a 10.0.0.1:9896', 'a 10.0.0.2:9896'])?.['preferSite'], undefined);
-});
-
-t.test("a recipe keeps the spec's own choice, and asks for no tunnel that a node can't have", async (t) => {
-  t.same(specOf(application, twoSites, {}, { network: { encryption: 'external' } }).network, {
-    encryption: 'external',
-  });
-  t.equal(specOf(application, [...twoSites, 'north 10.3.0.1:9896 none']).network, undefined);
 });
 
 t.test("an external load balancer still reaches Keycloak's ports", async (t) => {

@@ -20,7 +20,7 @@ export interface NetworkNodeView {
 
 /** How the services on different nodes reach each other. */
 export interface NetworkView {
-  /** What the spec asks for: `wireguard`, `external` or `none`. */
+  /** What the spec asks for, or its default: `wireguard`, `external` or `none`. */
   readonly encryption: string;
   /** `off`; `trial`: tunnels are tried; `moved`: they carry the traffic; `on`: plain text is refused. */
   readonly phase: string;

@@ -52,6 +52,7 @@ t.test('links without TLS are named if they can leave a site or use a public add
     own: { blueprint: 'haproxy', nodes: ['n2'], params: { service: 'local' } },
   });
   t.same(plainLinks(content, oneNetwork), []);
+  t.same(plainLinks(content, nodesAt('a 127.0.0.1', 'b 127.0.0.2', 'c')), [], 'one machine');
   t.same(plainLinks(content, twoSites), [{ from: 'shop', to: 'near' }]);
   t.same(plainLinks(content, publicNodes), [
     { from: 'edge', to: 'local' },

@@ -4,6 +4,7 @@ import type { SpecContent } from '../blueprint/blueprint-set.js';
 import { kindOf } from '../blueprint/kind.js';
 import type { BlueprintKind } from '../kinds/blueprint-kinds.js';
 import { runsOn } from '../manifest/resolve-params.js';
+import { isExposed } from '../ports/inbound-ports.js';
 import type { NodeWithAddress } from '../ports/spec-ports.js';
 import { poolsAmong, serviceGraph } from '../references/service-graph.js';
 
@@ -16,7 +17,14 @@ export interface ServiceLink {
 /** Their clients must use TLS. */
 const kindsWithTls: readonly BlueprintKind[] = ['sql-database', 'directory-server', 'key-value-store'];
 
-const isPublic = ({ address = '' }: NodeWithAddress): boolean => isPublicAddress(address);
+/** Whether traffic between these nodes can leave a private network. Those without an address, or on loopback, send none. */
+export function leavesPrivateNetwork(nodes: readonly NodeWithAddress[]): boolean {
+  const ends = nodes.filter(({ address }) => address && isExposed(address));
+  return (
+    ends.length > 1 &&
+    ends.some(({ address = '', site }) => isPublicAddress(address) || site !== ends[0]?.site)
+  );
+}
 
 function linksOf({ spec, blueprints }: SpecContent): (ServiceLink & { readonly hasTls: boolean })[] {
   const graph = serviceGraph({ spec, blueprints });
@@ -35,9 +43,7 @@ function linksOf({ spec, blueprints }: SpecContent): (ServiceLink & { readonly h
 /** The links without TLS that can cross between two sites, or lead to or from a public address. */
 export function plainLinks(content: SpecContent, nodes: readonly NodeWithAddress[]): ServiceLink[] {
   const { spec, blueprints } = content;
-  const crosses = (ends: readonly NodeWithAddress[]): boolean =>
-    ends.length > 1 && ends.some((node) => isPublic(node) || node.site !== ends[0]?.site);
-  if (!crosses(nodes)) return [];
+  if (!leavesPrivateNetwork(nodes)) return [];
   const ofPeers = Object.entries(spec.services).flatMap(([name, { blueprint }]) => {
     const found = blueprints.get(blueprint);
     // VRRP only works within one network.
@@ -50,12 +56,21 @@ export function plainLinks(content: SpecContent, nodes: readonly NodeWithAddress
     nodes.filter((node) => runsOn(spec.services[name] ?? { nodes: [] }, node));
   return [...unique.values()].filter(({ from, to }) => {
     const [clients, servers] = [nodesOf(from), nodesOf(to)];
-    return clients.length > 0 && servers.length > 0 && crosses([...new Set([...clients, ...servers])]);
+    return (
+      clients.length > 0 && servers.length > 0 && leavesPrivateNetwork([...new Set([...clients, ...servers])])
+    );
   });
 }
 
-/** What is wrong, and what to do. `links`: at least one. */
+/** `from lb to shop, within cache`. */
+export function linksText(links: readonly ServiceLink[]): string {
+  return listed(
+    links.map(({ from, to }) => (from === to ? `within ${from}` : `from ${from} to ${to}`)),
+    4,
+  );
+}
+
+/** For a spec with `encryption: none`. `links`: at least one. */
 export function plainLinksText(links: readonly ServiceLink[]): string {
-  const names = links.map(({ from, to }) => (from === to ? `within ${from}` : `from ${from} to ${to}`));
-  return `Traffic ${listed(names, 4)} crosses between sites or public addresses as plain text. To encrypt it, add "network: { encryption: wireguard }" to the spec. If your own VPN does that, write "external" instead`;
+  return `Traffic ${linksText(links)} crosses between sites or public addresses as plain text. To encrypt it, remove "encryption: none" from the spec. If your own VPN does that, write "external" instead`;
 }

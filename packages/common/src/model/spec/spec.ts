@@ -200,7 +200,7 @@ export interface CreateSpec {
 export interface NetworkSpec {
   /**
    * `wireguard`: through a tunnel. `external`: the network is secure already, such as a VPN. Only `external` and `none`
-   * turn a tunnel off. Default: as it is.
+   * turn a tunnel off. Default: `wireguard` once nodes have public addresses or several sites.
    */
   readonly encryption?: 'wireguard' | 'external' | 'none';
   /** The tunnel's UDP port on each node. Default: 9894. */

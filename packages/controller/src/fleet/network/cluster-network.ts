@@ -4,12 +4,15 @@ import {
   isTunnelKey,
   type ListedNode,
   type Logger,
+  leavesPrivateNetwork,
+  linksText,
   type NetworkPlan,
   type NetworkSpec,
   type NetworkView,
   type Notice,
   normalHost,
   parseAddress,
+  plainLinks,
   plainText,
   SerialQueue,
   tunnelDefaults,
@@ -22,8 +25,8 @@ import type { RevisionContent } from '../../records/manifests/manifests.js';
 import type { Nodes } from '../nodes/nodes.js';
 import { exposureNotices } from './exposure.js';
 import { type NetworkNode, type NetworkNodes, networkNodes } from './network-node.js';
-import { firstSourcePort, offlineNodes, tunnelProblems, unfitNodes } from './obstacles.js';
-import { advance, noTunnel, type Progress, wantsTunnel } from './phases.js';
+import { firstSourcePort, graceMs, offlineNodes, tunnelProblems, unfitNodes } from './obstacles.js';
+import { advance, declinesTunnel, noTunnel, type Progress, wantsTunnel } from './phases.js';
 
 export const networkKey = 'network';
 
@@ -42,8 +45,6 @@ export interface ClusterNetworkDeps {
 type Stored = Progress & Pick<NetworkPlan, 'port' | 'mtu'>;
 
 const intervalMs = 500;
-/** A new tunnel takes some seconds, and so does an agent's restart. */
-const graceMs = 20_000;
 const show = { code: 'network', text: 'See all nodes', command: 'shoal network', link: null };
 
 /** Leads the nodes through the phases of the tunnel. They learn each one from the list of nodes. */
@@ -138,14 +139,21 @@ export class ClusterNetwork {
     const [obstacle] = this.#hasLasted ? (this.#obstacles?.texts ?? []) : [];
     const isDone = this.#isWanted ? this.#isEncrypted : phase === 'off' && isSettled;
     if (isDone) return obstacle ? [notice('network-failing', obstacle)] : [];
+    const content = this.#contents.at(-1);
+    const isPlain = obstacle !== undefined && (phase === 'off' || phase === 'trial');
+    const links = isPlain && content ? plainLinks(content, this.#nodes) : [];
+    // Nobody has asked for the tunnel, and no known link needs it.
+    const isHarmless =
+      this.#isWanted && isPlain && links.length === 0 && this.#setting.encryption === undefined;
+    const exposed = links.length === 0 ? '' : `. It is plain text ${linksText(links)}`;
     const state = this.#isWanted
-      ? "Traffic between nodes isn't encrypted yet"
+      ? `Traffic between nodes isn't encrypted yet${exposed}`
       : 'The tunnel between nodes is being turned off';
     return [
       notice(
         'encryption-pending',
         `${state}. ${obstacle ?? `It is in the phase "${phase}"`}`,
-        obstacle ? 'warning' : 'info',
+        obstacle && !isHarmless ? 'warning' : 'info',
       ),
     ];
   }
@@ -165,7 +173,7 @@ export class ClusterNetwork {
   #exposed(): Promise<Notice[]> {
     const content = this.#contents.at(-1);
     if (content === undefined) return Promise.resolve([]);
-    const isCovered = this.#isWanted || this.#setting.encryption === 'external';
+    const isCovered = this.#isWanted || this.#setting.encryption !== 'none';
     const places = this.#nodes.map(({ name, site, address }) => `${name} ${site} ${address}`).join();
     const key = [content.spec, isCovered, places];
     if (!this.#exposure?.key.every((part, at) => part === key[at]))
@@ -195,15 +203,19 @@ export class ClusterNetwork {
     this.#contents = contents;
     const before = this.#stored;
     const settings = contents.map(({ spec }) => spec.network?.encryption);
-    this.#isWanted = wantsTunnel(settings, before.phase);
-    const { port, mtu } =
-      this.#setting.encryption === 'wireguard' ? { ...tunnelDefaults, ...this.#setting } : before;
+    const isNeeded = leavesPrivateNetwork(this.#nodes);
+    this.#isWanted = wantsTunnel(settings, before.phase, isNeeded);
+    const { encryption } = this.#setting;
+    // A spec that lacks the key must not move a working tunnel to a port that may be closed.
+    const base =
+      encryption === 'wireguard' || ['off', 'trial'].includes(before.phase) ? tunnelDefaults : before;
+    const { port, mtu } = declinesTunnel(encryption) ? before : { ...base, ...this.#setting };
     const next = isPaused() ? before : { ...advance(before, this.#isWanted, this.#nodes), port, mtu };
     if (!isDeepStrictEqual(next, before)) {
       await store.transact({ writes: [putJson(networkKey, next)] });
       if (next.phase !== before.phase) logger.info({ phase: next.phase }, 'the tunnel is in a new phase');
       [this.#stored, this.#isOutdated] = [next, true];
-      this.#isWanted = wantsTunnel(settings, next.phase);
+      this.#isWanted = wantsTunnel(settings, next.phase, isNeeded);
     }
     const texts = this.#findObstacles();
     this.#obstacles = texts.length === 0 ? undefined : { texts, since: this.#obstacles?.since ?? now() };

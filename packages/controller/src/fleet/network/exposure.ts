@@ -1,5 +1,7 @@
 import {
   createNotice,
+  leavesPrivateNetwork,
+  linksText,
   type NodeWithAddress,
   type Notice,
   openPorts,
@@ -10,6 +12,8 @@ import {
 import type { RevisionContent } from '../../records/manifests/manifests.js';
 import { type NetworkNodes, networkNodes } from './network-node.js';
 import { offlineNodes, unfitNodes } from './obstacles.js';
+import { wantsTunnel } from './phases.js';
+import { linksWithoutTunnel } from './plain-link-guard.js';
 
 type Content = Pick<RevisionContent, 'spec' | 'blueprints'>;
 
@@ -55,11 +59,18 @@ export async function networkWarnings(
   const nodes = networkNodes(directory);
   const { encryption } = content.spec.network ?? {};
   const hasTunnel = nodes.some(({ state }) => state?.phase === 'on' || state?.phase === 'moved');
-  const isCovered = encryption === undefined ? hasTunnel : encryption !== 'none';
-  const exposed = (await exposureNotices(content, nodes, isCovered, only)).map(({ text }) => text);
+  const exposed = (await exposureNotices(content, nodes, encryption !== 'none', only)).map(
+    ({ text }) => text,
+  );
+  const waiting = linksWithoutTunnel(content, before, nodes);
+  if (waiting.length > 0) {
+    const text = `Traffic ${linksText(waiting)} needs the tunnel between nodes, which isn't ready. Until it is, this change can't be applied. See why: shoal network`;
+    return [...exposed, text];
+  }
   if (encryption === before?.spec.network?.encryption) return exposed;
   const follow = 'Follow it: shoal network --wait';
-  if (encryption === 'wireguard' && !hasTunnel) {
+  const isNeeded = before !== undefined && leavesPrivateNetwork(nodes);
+  if (!hasTunnel && wantsTunnel([encryption], 'off', isNeeded)) {
     const obstacles = [...offlineNodes(nodes), ...unfitNodes(nodes)];
     return [
       ...exposed,

@@ -5,6 +5,9 @@ import type { NetworkNode } from './network-node.js';
 /** Linux takes the source ports of connections from here on. */
 export const firstSourcePort = 32_768;
 
+/** An obstacle counts once it has lasted this long. A new tunnel takes some seconds, and so does an agent's restart. */
+export const graceMs = 20_000;
+
 const namesOf = (nodes: readonly NetworkNode[]): string =>
   listed(
     nodes.map(({ name }) => name),

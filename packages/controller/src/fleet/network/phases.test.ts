@@ -83,6 +83,14 @@ t.test('only a setting that has succeeded turns a working tunnel off', async (t)
   t.notOk(wantsTunnel([undefined], 'trial'), 'a trial is given up');
 });
 
+t.test('nodes that need a tunnel get one, unless the newest spec declines', async (t) => {
+  t.ok(wantsTunnel([], 'off', true), 'before the first spec');
+  t.ok(wantsTunnel([undefined], 'trial', true));
+  t.ok(wantsTunnel(['none', undefined], 'off', true));
+  t.notOk(wantsTunnel([undefined, 'none'], 'trial', true));
+  t.notOk(wantsTunnel(['external'], 'on', true));
+});
+
 t.test("a restored controller follows most nodes, and a single node can't lead it", async (t) => {
   const on = { phase: 'on', serial: 3 };
   t.same(advance(noTunnel, false, all(on)), at('on', 4));

@@ -12,12 +12,21 @@ export const noTunnel: Progress = { phase: 'off', serial: 0, isSettled: true };
 
 const rank = (phase = 'off'): number => Math.max(0, tunnelPhases.indexOf(phase as TunnelPhase));
 
+/** Whether the spec says that there should be no tunnel. */
+export const declinesTunnel = (setting: NetworkSpec['encryption']): boolean =>
+  setting === 'none' || setting === 'external';
+
 /**
  * Whether there should be a tunnel. `settings`: of the revisions in use. Once it carries traffic, only a setting that
  * has succeeded turns it off: neither a spec without the key nor a rollback falls back to plain text.
+ * `isNeeded`: traffic between the nodes can leave a private network.
  */
-export function wantsTunnel(settings: readonly NetworkSpec['encryption'][], phase: TunnelPhase): boolean {
-  if (settings.includes('wireguard')) return true;
+export function wantsTunnel(
+  settings: readonly NetworkSpec['encryption'][],
+  phase: TunnelPhase,
+  isNeeded = false,
+): boolean {
+  if (settings.includes('wireguard') || (isNeeded && !declinesTunnel(settings.at(-1)))) return true;
   return rank(phase) >= rank('moved') && (settings[0] ?? 'wireguard') === 'wireguard';
 }
 

@@ -194,9 +194,7 @@ for (const fault of ['lost', 'cut off'] as const) {
 }
 
 t.test('with encryption off, the capture finds passwords and cookies', step, async (t) => {
-  await shell(
-    "sed -i 's/encryption: wireguard/encryption: none/' id.yaml; shoal apply id.yaml && shoal network --wait",
-  );
+  await shell("echo 'network: { encryption: none }' >> id.yaml; shoal apply id.yaml && shoal network --wait");
   t.ok((await eavesdrop()).revealing > 0);
   t.match(await cluster.ask<NetworkView>('network'), { exposure: [{ code: 'plain-traffic' }] });
   t.comment(`in all, ${orders.filter(({ node }) => node).length} confirmed writes`);

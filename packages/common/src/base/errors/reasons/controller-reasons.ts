@@ -358,6 +358,10 @@ export const controllerReasons = {
   'undo-impossible': 'failed_precondition',
   /** The change would start an old version of a service on data that a task has migrated since. */
   'release-migrated': 'conflict',
+  /** The change adds a link that needs the [tunnel](docs/guides/encryption.md), which is still starting. Try again. */
+  'encryption-pending': 'unavailable',
+  /** The change adds a link that needs the [tunnel](docs/guides/encryption.md#if-the-trial-fails), which can't start. */
+  'encryption-blocked': 'failed_precondition',
   /** The program to adopt isn't running on the node. */
   'adoption-nothing-found': 'not_found',
   /** The program isn't a systemd unit, or its configuration is invalid or too large. */

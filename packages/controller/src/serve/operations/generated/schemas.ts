@@ -2524,7 +2524,7 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
     properties: {
       encryption: {
         type: 'string',
-        description: 'What the spec asks for: `wireguard`, `external` or `none`.',
+        description: 'What the spec asks for, or its default: `wireguard`, `external` or `none`.',
       },
       phase: {
         type: 'string',
