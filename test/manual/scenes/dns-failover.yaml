@@ -14,6 +14,7 @@ setup: |
   for address in 203.0.113.53 192.0.2.10 198.51.100.10; do ip route add $address dev host0; done
 before:
   shoal apply: |
+    echo 'network: { encryption: external }' >> cluster.yaml
     # on controller
     sed -i 's/secret .*/secret "c2VjcmV0IG9mIHRoZSBrZXk=";/' /etc/bind/failover.key
     echo 'options { directory "/var/cache/bind"; recursion no; dnssec-validation no; notify no; };' > /etc/bind/named.conf
