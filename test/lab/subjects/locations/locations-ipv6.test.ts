@@ -2,8 +2,8 @@ import t from 'tap';
 import { createCluster } from '../../cluster/cluster.js';
 import { run } from '../../machine/command.js';
 import type { Host } from '../../machine/host.js';
-import { ensurePreinstalledLayers, ensureRepositoryLayer } from '../../machine/repository-layer.js';
 import { applyRecipe } from '../console/recipe-steps.js';
+import { ensureTunnelLayers } from './tunnel-layers.js';
 
 // Hosts without IPv4, with the default configuration. The agents know the controller by its name.
 
@@ -19,11 +19,7 @@ async function prepare(host: Host): Promise<void> {
   await host.write('/etc/hosts', `127.0.0.1 localhost\n${lines.join('')}`);
 }
 
-const repository = await ensureRepositoryLayer('firewalld', ['firewalld', 'wireguard-tools', 'wireguard-go']);
-const layer = await ensurePreinstalledLayers('firewalld-installed', repository, {
-  packages: ['firewalld'],
-  units: ['firewalld'],
-});
+const layer = await ensureTunnelLayers();
 const cluster = await createCluster({
   nodes: names.slice(1),
   prepare,

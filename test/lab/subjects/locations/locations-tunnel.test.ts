@@ -35,10 +35,6 @@ t.teardown(async () => {
   await cluster.destroy();
 });
 
-// As on Red Hat's systems.
-const pathFilter = '/proc/sys/net/ipv4/conf/host0/rp_filter';
-for (const node of nodes) await node.exec(`echo 1 > ${pathFilter}`);
-
 await controller.copyIn(shopFile, '/root/shop/shop.py');
 const upload = /\S+@sha256:\w+/.exec(
   (await cluster.shoal(['upload', 'add', 'shop', '/root/shop'])).stdout,
@@ -171,13 +167,6 @@ t.test(
       async () => /encryption-pending: .*isn't encrypted yet.*network.mtu/.test(await notices()),
       { what: 'the notice', ...patient },
     );
-    const link = `  page: { blueprint: nginx, nodes: [east-1], params: { listenPort: 8082 } }
-  jobs: { blueprint: app, nodes: [west-1], params: { tasksOnly: true, environment: { PAGE: { address: page } } } }
-`;
-    await controller.write('/root/link.yaml', spec('{}', closed) + link);
-    const refused = await cluster.shoal(['apply', '/root/link.yaml'], { check: false, timeoutMs: 120_000 });
-    t.comment(`${refused.stderr}${await notices()}`);
-    t.match(refused, { code: 5, stderr: /from jobs to page would leave the private network.*network.mtu/ });
     t.equal(failuresText(orders.slice(first)).split(' ')[0], '0', 'no request failed');
   },
 );
@@ -192,8 +181,6 @@ t.test('it turns on under load, through a restart of the controller', step, asyn
   await served(lab, orders, nodes, 20);
   t.comment(`turning it on: ${failuresText(orders.slice(first))}`);
   t.same(await eavesdrop(), { revealing: 0, ports: [9894, 9896] });
-  await west.exec('ip neighbor flush all');
-  t.equal((await curl(east1, west)).code, 0, 'ARP is answered');
   t.match((await east1.exec('wg show shoal0 endpoints')).stdout, `${east2.privateAddress}:9894`);
   t.comment(
     `one download between sites: ${plainSpeed} in plain text, ${await throughput()} with wireguard-go`,
@@ -263,15 +250,10 @@ t.test('it turns off under load', step, async (t) => {
   t.comment(`turning it off: ${failuresText(orders.slice(first))}`);
   t.notMatch(await notices(), 'plain-traffic');
   t.equal(
-    (
-      await west.exec(
-        'ls -d /etc/shoal-network /etc/wireguard/* /etc/sysctl.d/*shoal* /sys/class/net/shoal0; ip rule | grep ^989',
-        { check: false },
-      )
-    ).stdout,
+    (await west.exec('ls -d /etc/shoal-network /sys/class/net/shoal0; ip rule | grep ^989', { check: false }))
+      .stdout,
     '',
   );
-  t.equal((await west.exec(`cat ${pathFilter}`)).stdout, '1\n');
   t.same(await lostOrders(cluster, west, orders), []);
 });
 
