@@ -142,7 +142,10 @@ export const subjects: readonly Subject[] = [
       cli('commands/fleet/network.'),
       docs('guides/two-providers.md'),
     ],
-    [lab('locations/locations-tunnel. locations/alone/locations-providers.')],
+    [
+      lab('locations/locations-encryption. locations/locations-tunnel.'),
+      lab('locations/alone/locations-providers.'),
+    ],
   ),
   subject(
     [['packages/gossip/'], agent('membership/'), controller('fleet/gossip-keys/')],

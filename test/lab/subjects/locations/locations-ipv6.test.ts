@@ -56,6 +56,8 @@ t.test('nginx and nginx-lb listen on IPv6', slow, async (t) => {
 
 t.test("the tunnel works behind firewalld's reverse path filter", slow, async (t) => {
   const node1 = lab.host('node1');
+  // firewalld needs this file of netbase, which the lab's hosts lack.
+  await node1.copyIn('/etc/protocols', '/etc/protocols');
   await node1.exec('systemctl start firewalld && firewall-cmd --set-default-zone trusted');
   t.match((await node1.exec('nft list table inet firewalld')).stdout, /fib saddr .* drop/);
   const front = { blueprint: 'nginx-lb', nodes: ['node2'], params: { service: 'page' } };
