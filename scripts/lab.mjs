@@ -69,6 +69,10 @@ const slowParts = {
   'locations-(tunnel|providers)|manual-sites': async () =>
     (await lab('subjects/locations/shop-scene.js')).ensureSiteLayers(),
   'requests-table': async () => (await lab('machine/base.js')).ensureBase(console.error, 'trixie'),
+  'firewall-links': async () => {
+    await (await lab('subjects/firewall/firewall-layer.js')).ensureStoresLayers();
+    await (await lab('subjects/containers/containers-images.js')).buildImage({ version: '1' });
+  },
   soak: async () => (await lab('subjects/soak/testbed.js')).ensureSoakLayers(),
   'verification-|logs-blueprints|start-limit|manual-operations': async () =>
     (await lab('subjects/verification/verification-scene.js')).ensureCaddyLayer(),
@@ -121,7 +125,7 @@ const slowParts = {
     const { releasedPackages, releaseBeforeLast } = await lab('cluster/released-packages.js');
     await releasedPackages(releaseBeforeLast);
   },
-  'upgrade-(last|older|return)|(requests|teams|engine)-upgrade|requests-drain|engine-idle': async () =>
+  'upgrade-(last|older|return|open)|(requests|teams|engine)-upgrade|requests-drain|engine-idle': async () =>
     (await lab('cluster/released-packages.js')).releasedPackages(),
   'operate-export|busy-collector': () => script('programs/otel-collector.mjs', '--install'),
   'calls-grpc': () => script('programs/grpc-server.mjs', '--install'),

@@ -94,7 +94,7 @@ function specOf(name, version, tree) {
     ...(name === 'shoal-controller'
       ? ['Requires(post): shadow-utils', 'Recommends: openssh-clients', 'Recommends: git-core']
       : []),
-    ...(name === 'shoal-agent' ? ['Recommends: iproute'] : []),
+    ...(name === 'shoal-agent' ? ['Recommends: iproute', 'Recommends: nftables'] : []),
     '%description',
     ...description.map((line) => line.replace(/^ \.?/, '')),
     '%install',

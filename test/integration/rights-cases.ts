@@ -91,7 +91,7 @@ export const cases: Readonly<Record<string, Case>> = {
   ...each('controller.list', plain),
   'topology.get': plain,
   ...each('status.get operations.list whoami.get member.list service.list license.get controller.get', plain),
-  'network.get': plain,
+  ...each('network.get firewall.get firewall.close', plain),
   ...each('gossip-key.list gossip-key.watch revision.list revision.get secret.list rollout.list', plain),
   'package.list': plain,
   'image.list': plain,

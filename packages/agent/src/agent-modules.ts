@@ -8,6 +8,7 @@ import type { Membership } from './membership/membership.js';
 import type { Telemetry } from './observe/telemetry.js';
 import type { IdentityKeeper } from './trust/enroll/identity-keeper.js';
 import type { LeaseKeeper } from './trust/lease/lease-keeper.js';
+import type { NodeFirewall } from './upkeep/firewall/node-firewall.js';
 import type { HostNames } from './upkeep/names/host-names.js';
 import type { NodeNetwork } from './upkeep/network/node-network.js';
 import type { RestartWatch } from './upkeep/restarts/restart-watch.js';
@@ -35,6 +36,8 @@ export interface AgentModules {
   readonly hostNames: HostNames;
   /** The tunnel to other nodes, and the ways to its neighbors. */
   readonly network: NodeNetwork;
+  /** Who may connect to the services. Undefined if this agent may not change the host's firewall. */
+  readonly firewall: NodeFirewall | undefined;
   /** The restarts that the host's updates require. Undefined if this agent isn't the host's system service. */
   readonly restarts: RestartWatch | undefined;
   readonly telemetry: Telemetry;

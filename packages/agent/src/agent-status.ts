@@ -8,6 +8,7 @@ import type { NodeIdentity } from './trust/enroll/stored-identity.js';
 /** The present state of the agent. */
 export function agentStatus(modules: AgentModules, config: AgentConfig, startedAt: number): AgentStatus {
   const { node, identity, lease, membership, converger, telemetry, source, restarts } = modules;
+  const firewallProblem = modules.firewall?.state().problem;
   // Its state may be a minute old.
   lease.tick();
   return {
@@ -32,6 +33,8 @@ export function agentStatus(modules: AgentModules, config: AgentConfig, startedA
       ...(modules.network.problem
         ? [`the network between nodes isn't set up: ${modules.network.problem}`]
         : []),
+      ...(firewallProblem ? [`the firewall doesn't work: ${firewallProblem}`] : []),
+      ...((source.mode === 'standalone' && source.firewall?.problems(Date.now())) || []),
       ...source.problems.map(({ text }) => text).filter((text) => text !== ''),
     ],
     damagedFiles: modules.damage.sentences,

@@ -10,6 +10,7 @@ import {
 import { agentInbound } from './agent-inbound.js';
 import type { AgentModules } from './agent-modules.js';
 import { agentStatus } from './agent-status.js';
+import { closePorts } from './close-ports.js';
 import { type AgentTestHooks, createModules } from './create-modules.js';
 import { followMembers } from './follow-members.js';
 import type { AgentConfig } from './host/config.js';
@@ -58,6 +59,7 @@ export class Agent {
         'GET /status': () => this.status(),
         'GET /members': () => ({ members: modules.membership.members() }),
         'GET /inbound': ({ query }) => agentInbound(modules, query.get('address') ?? ''),
+        'POST /firewall/close': ({ body }) => closePorts(modules.source, body),
         ...banRoutes(modules.bans, banContext, () => modules.node.name),
       },
     });
@@ -155,6 +157,7 @@ export class Agent {
     await running.start('health', this.#ports.health);
     if (source.mode !== 'standalone') await source.prepare();
     await running.start('converger', converger);
+    if (this.#modules.firewall) await running.start('firewall', this.#modules.firewall);
     if (source.mode !== 'standalone') await running.start('network', this.#modules.network);
     this.#health.open();
     running.add('samples', () => telemetry.stopSampling());

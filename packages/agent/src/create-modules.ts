@@ -1,13 +1,15 @@
-import { Backoff, BanGossip, BanStore, type Logger } from '@shoal/common';
+import { Backoff, BanGossip, BanStore, type Logger, parseAddress } from '@shoal/common';
 import type { GossipOptions } from '@shoal/gossip';
 import type { AgentModules } from './agent-modules.js';
 import { ClusterNode } from './cluster/cluster-node.js';
 import { linkCalls } from './cluster/link/link-calls.js';
 import { linkPackages } from './cluster/link/link-packages.js';
+import { LocalFirewall } from './cluster/standalone/local-firewall.js';
 import { Standalone } from './cluster/standalone/standalone.js';
 import type { Converger } from './converge/converger.js';
 import { createConverger } from './converge/create-converger.js';
 import { ReleaseRouter } from './converge/release/release-router.js';
+import { createFirewall } from './create-firewall.js';
 import { createNetwork } from './create-network.js';
 import { gossipFacts, healthFacts, templateFacts } from './facts.js';
 import { systemClock } from './host/clock.js';
@@ -97,7 +99,10 @@ export function createModules(deps: AgentDeps, hooks: AgentTestHooks): AgentModu
       hostNames.membersChanged();
       if (releases.update()) membership.factsChanged();
     },
-    listChanged: () => network.update(),
+    listChanged: () => {
+      network.update();
+      firewall?.update();
+    },
     controllerSeen: () => source.connection?.link.controllerSeen(),
     ...(hooks.gossip === undefined ? {} : { gossip: hooks.gossip }),
   });
@@ -115,6 +120,7 @@ export function createModules(deps: AgentDeps, hooks: AgentTestHooks): AgentModu
     }),
     observed: () => converger.observed(),
   });
+  const firewall = createFirewall(deps, () => parts);
   const converger: Converger = (hooks.createConverger ?? createConverger)({
     dataDir,
     supervisor: config.supervisor,
@@ -126,14 +132,18 @@ export function createModules(deps: AgentDeps, hooks: AgentTestHooks): AgentModu
         if (event.kind === 'warning') logger.warn({ service: event.service, step: event.step }, event.text);
         source.connection?.link.stepEvent(event);
       },
-      observedChanged: (services) => telemetry.observe(services),
-      backendPorts: (ports, closed) => membership.pool.useBackendPorts(ports, closed),
+      observedChanged: (services) => {
+        telemetry.observe(services);
+        firewall?.update();
+      },
+      backendPorts: (ports) => membership.pool.useBackendPorts(ports),
       processOutput: (service, line) => telemetry.processOutput(service, line),
     },
     logger,
     secrets,
     packages: config.cluster && linkPackages(() => source.connection?.link.client),
     ...(config.cluster && linkCalls(() => source.connection?.link.client)),
+    cover: firewall && ((occupant, isNew) => firewall.cover(occupant, isNew)),
     driftIntervalMs: config.drift.intervalMs,
     traffic: telemetry.traffic,
   });
@@ -148,6 +158,7 @@ export function createModules(deps: AgentDeps, hooks: AgentTestHooks): AgentModu
     node,
     bans,
     network,
+    firewall,
     hostNames,
     restarts: createRestartWatch(deps, () => parts),
     identity,
@@ -192,7 +203,12 @@ function createSource(
 ): ClusterNode | Standalone {
   const { cluster, standalone, blueprints } = deps.config;
   if (cluster !== undefined) return new ClusterNode({ ...deps, ...modules, cluster, backoff });
+  const { firewall, converger } = modules;
+  const node = () => ({ ...modules.node, address: parseAddress(deps.address, 0).host });
+  const running = () => converger.inForce().services.map(({ name }) => name);
   return new Standalone({
+    firewall: firewall && new LocalFirewall({ firewall, node, running, logger: deps.logger }),
+    unable: deps.facts['firewall'] === undefined ? [node()] : [],
     file: standalone.spec,
     secrets: {
       file: standalone.secrets,
@@ -201,7 +217,7 @@ function createSource(
     },
     blueprints,
     node: modules.node,
-    converger: modules.converger,
+    converger,
     logger: deps.logger,
   });
 }

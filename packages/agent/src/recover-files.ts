@@ -45,6 +45,7 @@ function mirrored(secrets: SecretStore): Record<MirroredFile, VersionOf> {
     lease: json('format'),
     members: json('peers'),
     nodeList: json('nodes'),
+    firewall: json('policy'),
     hostNames: json('addresses'),
     bans: json('records'),
     task: json('id'),

@@ -15,6 +15,7 @@ import { addBanCommands } from './commands/edge/ban.js';
 import { addCertificateCommands } from './commands/edge/certificate.js';
 import { addUnderAttackCommands } from './commands/edge/under-attack.js';
 import { addDriftCommand } from './commands/fleet/drift.js';
+import { addFirewallCommand } from './commands/fleet/firewall.js';
 import { addGossipKeyCommands } from './commands/fleet/gossip-key.js';
 import { addLicenseCommands } from './commands/fleet/license.js';
 import { addMembersCommand } from './commands/fleet/members.js';
@@ -92,6 +93,7 @@ export function createProgram(): Command {
   addHostCommands(program);
   addMembersCommand(program);
   addNetworkCommand(program);
+  addFirewallCommand(program);
   addApiTokenCommands(program);
   addTokenCommands(program);
   addLoginCommands(program);

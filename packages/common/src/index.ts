@@ -160,19 +160,23 @@ export type { CertificateContext } from './model/certificates/check-certificates
 export * from './model/certificates/covers-host.js';
 export * from './model/certificates/largest-files.js';
 export * from './model/certificates/uses-crl.js';
-export * from './model/compiler/admissions.js';
 export * from './model/compiler/compile-manifest.js';
 export { compileSteps } from './model/compiler/compile-steps.js';
 export { withImplied } from './model/compiler/implied.js';
 export { hasWritableVolumes, offSitePlace } from './model/compiler/off-site.js';
 export { placementOf } from './model/compiler/placement.js';
 export * from './model/compiler/proxies.js';
-export * from './model/compiler/reachability.js';
 export { dataDirectory, withSharedData } from './model/compiler/shared-data.js';
 export * from './model/containers/container.js';
 export { containerMistakes, containerSettingsSchema } from './model/containers/container-schema.js';
 export * from './model/disruption/check-peers.js';
 export * from './model/disruption/policy.js';
+export * from './model/firewall/advice.js';
+export * from './model/firewall/check-firewall.js';
+export * from './model/firewall/compile-policy.js';
+export * from './model/firewall/exposure.js';
+export * from './model/firewall/policy.js';
+export * from './model/firewall/visitors.js';
 export type { BlueprintKind } from './model/kinds/blueprint-kinds.js';
 export { releasedByName } from './model/kinds/released-blueprints.js';
 export { mainPort, mainPortIn } from './model/manifest/backend-ports.js';
@@ -194,10 +198,10 @@ export { extraTimeOf, usualStopMs } from './model/manifest/time-limits.js';
 export * from './model/manifest/voters.js';
 export * from './model/ports/check-ports.js';
 export {
-  exposedPorts,
   gossipInbound,
   type InboundPort,
   isExposed,
+  withImpliedPorts,
   withNetworkInbound,
 } from './model/ports/inbound-ports.js';
 export * from './model/ports/listening-port.js';
@@ -265,7 +269,6 @@ export { checkEmailDomains } from './model/spec-checks/check-email-domains.js';
 export * from './model/spec-checks/check-plain-secrets.js';
 export * from './model/spec-checks/check-spec.js';
 export * from './model/spec-checks/check-units.js';
-export * from './model/spec-checks/exposure.js';
 export * from './model/spec-checks/plain-links.js';
 export * from './model/spec-checks/shared-users.js';
 export { checkNewJson, swallowedKeyWarnings } from './model/spec-checks/swallowed-keys.js';

@@ -10,6 +10,7 @@ import { bans } from './edge/bans/feature.js';
 import { certificates } from './edge/certificates/feature.js';
 import { underAttack } from './edge/under-attack/feature.js';
 import type { FeatureContext } from './feature-context.js';
+import { firewall } from './fleet/firewall/feature.js';
 import { gossipKeys } from './fleet/gossip-keys/feature.js';
 import { signingKeys } from './fleet/key-rotation/feature.js';
 import { license } from './fleet/license/feature.js';
@@ -59,6 +60,7 @@ export const features = new FeatureList<FeatureContext>()
   .add(license)
   .add(gossipKeys)
   .add(network)
+  .add(firewall)
   .add(counts)
   .add(watch)
   .add(oldRevisions)

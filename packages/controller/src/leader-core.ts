@@ -27,6 +27,8 @@ import { UploadCatalog } from './changes/uploads/catalog.js';
 import { Releases } from './changes/uploads/releases.js';
 import type { UploadReplicas } from './changes/uploads/replicas.js';
 import { CertificateDelivery } from './fleet/certificate-delivery/certificate-delivery.js';
+import { ClusterFirewall } from './fleet/firewall/cluster-firewall.js';
+import { PortChanges } from './fleet/firewall/port-changes.js';
 import { GossipKeys } from './fleet/gossip-keys/gossip-keys.js';
 import { openClusterLicense } from './fleet/license/cluster-license.js';
 import type { GrowthGate } from './fleet/license/growth-gate.js';
@@ -101,6 +103,7 @@ export interface CoreModules {
   readonly taskRuns: TaskRuns;
   readonly taskReports: TaskReports;
   readonly driver: RolloutDriver;
+  readonly firewall: ClusterFirewall;
   readonly watcher: Watcher;
   readonly maintenance: Maintenance;
   readonly placer: Placer;
@@ -273,7 +276,10 @@ export async function openCore(deps: CoreDeps, stops: ShutdownStack): Promise<Co
     queue,
     now,
   });
+  const firewall = new ClusterFirewall({ store, nodes, targets, manifests, rollouts, logger });
+  const portChanges = new PortChanges({ firewall, nodes });
   const losses = new LossDetector({
+    portChanges,
     rollouts,
     revisions,
     manifests,
@@ -320,6 +326,7 @@ export async function openCore(deps: CoreDeps, stops: ShutdownStack): Promise<Co
   });
   const serviceEdits = new ServiceEdits({ store, taskRuns, revisions, manifests, rollouts, nodes });
   const planner = new SpecPlanner({
+    portChanges,
     serviceEdits,
     releases,
     taskRuns,
@@ -377,6 +384,8 @@ export async function openCore(deps: CoreDeps, stops: ShutdownStack): Promise<Co
   });
   stops.add('rollouts', () => driver.stop());
   await driver.start();
+  stops.add('firewall', () => firewall.stop());
+  await firewall.start();
   stops.add('maintenance', () => maintenance.stop());
   await maintenance.open();
   gossipKeys.start();
@@ -405,6 +414,7 @@ export async function openCore(deps: CoreDeps, stops: ShutdownStack): Promise<Co
     taskRuns,
     taskReports,
     driver,
+    firewall,
     watcher,
     maintenance,
     placer,

@@ -264,10 +264,22 @@ Network:
     shows: ["Traffic … crosses between sites or public addresses as plain text"]
     means: The spec turns encryption off. Services connect to each other without TLS, and their nodes are in different sites or have public addresses. Anyone on the way can read passwords and cookies.
     remedy: "Remove `encryption: none`, so that Shoal [encrypts the traffic](../guides/encryption.md). If your own VPN already does, write `external`."
+  connection-refused:
+    shows: ["The firewall of … has refused"]
+    means: In the last hour, a service or a host in a private network tried to connect to a service that the spec doesn't connect it to.
+    remedy: "If it should connect, add the line in the message to the spec. See [Control who reaches a service](../guides/backend-ports.md)."
+  ports-recording:
+    shows: ["The firewall is recording who connects to"]
+    means: These services were running before they had rules. So far, only declared clients have connected.
+    remedy: Wait. They close by themselves. `shoal firewall close` closes them now.
   ports-open:
-    shows: ["Strangers can connect to … unless a firewall stops them"]
-    means: A service on a node with a public address has ports that only the cluster needs, and Shoal doesn't close them. Shoal doesn't know your provider's firewall.
-    remedy: "[Close them with `publicPorts`](../guides/backend-ports.md#close-internal-ports). List those that clients outside the cluster need."
+    shows: ["… stays open, because it has clients that the spec doesn't declare"]
+    means: The service was running before it had rules, and closing it would lock these clients out. Until it closes, anyone can connect.
+    remedy: "Add the lines for the clients that you want to keep. It then closes by itself, or at once with `shoal firewall close SERVICE`."
+  firewall-failing:
+    shows: ["The firewall of … doesn't work", "Anyone can connect to"]
+    means: A node can't load its rules, or can't have any. Ports that should be closed may be open.
+    remedy: Remove the cause in the message. The agent tries again every 30 seconds.
   encryption-pending:
     shows: ["Traffic between nodes isn't encrypted yet", "The tunnel between nodes is being turned off"]
     means: Turning the tunnel on or off takes several phases, and each needs all nodes. The message says what stops the next one. Meanwhile, changes can't add links that would leave a private network as plain text.

@@ -40,6 +40,8 @@ stats: Metrics that the agent collects from the host and its services.
 stats.interval: Time between two samples of the metrics; at least 1s.
 drift: "The check for drift: changes on the host that Shoal did not make."
 drift.interval: Time between two checks for drift; at least 1s.
+firewall: The rules that follow from the spec.
+firewall.recordFor: How long the rules of a service that was already running only record its clients. It should cover their least frequent job.
 updates: The check for system updates.
 updates.interval: Time between two checks for system updates; at least 1h, or 0s to check only on request. Each check refreshes the package lists. The first one runs 15 to 30 minutes after the agent starts.
 proxy: HTTP proxy for downloads, packages, images, builds, and the built-in services that call other systems.

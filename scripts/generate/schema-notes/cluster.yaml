@@ -42,10 +42,10 @@ services.*.restartAfterUpdates: Overrides rollout.restartAfterUpdates for this s
 services.*.drift:
   description: Whether configuration drift on a node is only reported, or also repaired.
   default: report
-services.*.reachableFrom:
-  description: Who may connect to the service's port. Its nodes refuse connections from all hosts except those of its load balancers, of the services that refer to its address, or of both.
-  default: all
-services.*.publicPorts: The only ports of the service that hosts outside the cluster can reach. With an empty list, only the cluster's nodes can connect. By default, all its ports are open.
+services.*.reachableFrom: Who may connect to the service. By default, the services that the spec connects to it. A list adds services and networks, and `all` makes its ports for clients public. `balancers` and `callers` keep its main port for those alone.
+services.*.publicPorts: The only ports of the service that anyone may connect to. An entry with `port` and `from` admits only these networks. By default, a load balancer's ports are public, and so are those of an application without a load balancer or caller.
+services.*.publicPorts[].port: A port of the service.
+services.*.publicPorts[].from: The addresses and networks that may connect to it, such as a Prometheus.
 services.*.logs: Which log lines of the service are collected, and where they are sent. By default, all go to the controller.
 services.*.logs.sample: Collect only errors, slow requests and a sample of the other lines of the access log. Traffic metrics still count all requests.
 services.*.logs.sample.share:

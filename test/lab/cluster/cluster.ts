@@ -8,7 +8,7 @@ import { labVendor } from './license.js';
 import { installShoal, packagesDirectory, packagesMount } from './shoal.js';
 
 /** What a cluster consists of. Nodes have the names of their `sites`, and announce the address in front of a NAT. */
-export interface ClusterOptions extends Pick<LabOptions, 'isPublic' | 'sites' | 'volumes'> {
+export interface ClusterOptions extends Pick<LabOptions, 'isPublic' | 'isStranger' | 'sites' | 'volumes'> {
   /** Names of the nodes. Default: `node1`, `node2`, `node3`. */
   nodes?: readonly string[];
   /** Names of further hosts, on which nothing is installed. */
@@ -59,9 +59,10 @@ export interface Cluster {
 export async function createCluster(options: ClusterOptions = {}): Promise<Cluster> {
   const names = options.nodes ?? ['node1', 'node2', 'node3'];
   const binds = { [packagesMount]: packagesDirectory(), ...options.binds };
-  const { isPublic = false, sites = {} } = options;
+  const { isPublic = false, isStranger = false, sites = {} } = options;
   const lab = await createLab({
     isPublic,
+    isStranger,
     sites,
     hosts: ['controller', ...names, ...(options.spares ?? [])],
     binds,

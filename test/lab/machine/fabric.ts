@@ -18,10 +18,12 @@ export class Fabric {
   readonly address: string;
   readonly #subnet: string;
   readonly #record: RunRecord;
+  readonly #isStranger: boolean;
   #bridges = 0;
 
-  /** `isPublic`: its addresses aren't private ones. */
-  constructor(record: RunRecord, isPublic = false) {
+  /** `isPublic`: its addresses aren't private ones. `isStranger`: see `LabOptions`. */
+  constructor(record: RunRecord, isPublic = false, isStranger = false) {
+    this.#isStranger = isStranger;
     this.#record = record;
     this.namespace = ownName(record, 'fabric');
     // Namespaces can't collide; the separate subnet only distinguishes the runs in logs.
@@ -66,6 +68,18 @@ export class Fabric {
     await inside('address', 'add', `${this.hostAddress(index)}/24`, 'dev', 'host0');
     await inside('link', 'set', 'host0', 'up');
     await inside('link', 'set', 'lo', 'up');
+  }
+
+  /** Lets the lab's packets pass Shoal's firewall on a host: they have another port while that looks at them. */
+  async passFirewall(namespace: string): Promise<void> {
+    if (this.#isStranger) return;
+    const swap = ['tcp', 'udp'].map(
+      (one) => `ip saddr ${this.address} ${one} dport set ${one} dport ^ 0x8000;`,
+    );
+    const chain = (name: string, priority: number): string =>
+      `chain ${name} { type filter hook prerouting priority ${priority}; ${swap.join(' ')} }`;
+    const input = `table ip lab\ndelete table ip lab\ntable ip lab {\n${chain('hide', -146)}\n${chain('show', -144)}\n}\n`;
+    await run(['ip', 'netns', 'exec', namespace, 'nft', '-f', '-'], { input });
   }
 
   /** Connects or disconnects a host's port. */

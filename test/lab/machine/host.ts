@@ -91,6 +91,7 @@ export class Host {
     if (this.#machine !== undefined) throw new Error(`${this.name} is running already`);
     await this.#fabric.setPort(this.#options.index, !this.#isolated);
     const machine = ownName(this.#record, this.name);
+    await this.#fabric.passFirewall(machine);
     const console = join(this.#record.workDir, this.name, 'console');
     const controllers = this.#record.controllers?.map((run) => join(run, this.name));
     // podman's storage is an overlay, which can't write to the overlay that is the host's disk.

@@ -29,6 +29,8 @@ export interface LabOptions {
   volumes?: Readonly<Record<string, string>>;
   /** The hosts' addresses are public ones, in 203.0.113.0/24. Default: false. */
   isPublic?: boolean;
+  /** Shoal's firewall treats the lab's own connections like anyone's. Default: they pass it, so that tests can ask any port. */
+  isStranger?: boolean;
   /** By name. Hosts without one are at the center of the network, like the lab itself. */
   sites?: Readonly<Record<string, LabSite>>;
 }
@@ -78,7 +80,7 @@ export async function createLab(options: LabOptions): Promise<Lab> {
   const record = registerRun(cacheDirectory(), names, options.containers ?? false);
   const remove = onExit(() => removeRun(record));
   try {
-    const fabric = new Fabric(record, options.isPublic);
+    const fabric = new Fabric(record, options.isPublic, options.isStranger);
     const { binds = {}, shared = {}, memoryDisks = false, volumes = {} } = options;
     const hosts = names.map(
       (name, index) =>

@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto';
-import { type Hello, type NodeReport, ShutdownStack, version } from '@shoal/common';
+import { type Hello, type NodeReport, ShutdownStack, sha256, version } from '@shoal/common';
 import { networkMounts } from '../host/network-mounts.js';
 import { memberAnswer } from '../membership/ask-member.js';
 import { KeyChanges } from '../membership/key-changes.js';
@@ -169,6 +169,7 @@ export class Connection {
       },
       removed: () => owner.removed(),
       checkpoint: this.checkpoint,
+      firewallPolicy: (json) => void this.#options.firewall?.receive(JSON.parse(json), sha256(json)),
       hostNames: (names) => void this.#options.hostNames.receive(names),
       nodeList: (list) => {
         const isFirst = membership.pool.nodeList.digest === '';

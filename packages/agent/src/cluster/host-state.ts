@@ -10,6 +10,7 @@ export function hostState({
   identity,
   hostNames,
   network,
+  firewall,
   damage,
   telemetry,
 }: ClusterOptions): NonNullable<NodeReport['host']> {
@@ -26,6 +27,7 @@ export function hostState({
     gossipAddress: membership.address,
     damagedFiles: damage.sentences,
     network: network.report(),
+    ...(firewall && { firewallJson: JSON.stringify(firewall.state()) }),
     logs: telemetry.backlog.status,
   };
 }

@@ -7,6 +7,7 @@ import type { Telemetry } from '../observe/telemetry.js';
 import type { IdentityKeeper } from '../trust/enroll/identity-keeper.js';
 import type { LeaseKeeper } from '../trust/lease/lease-keeper.js';
 import type { SecretStore } from '../trust/secrets/secret-store.js';
+import type { NodeFirewall } from '../upkeep/firewall/node-firewall.js';
 import type { HostNames } from '../upkeep/names/host-names.js';
 import type { NodeNetwork } from '../upkeep/network/node-network.js';
 import type { RestartWatch } from '../upkeep/restarts/restart-watch.js';
@@ -21,6 +22,7 @@ export interface ClusterOptions {
   readonly membership: Membership;
   readonly hostNames: HostNames;
   readonly network: Pick<NodeNetwork, 'report' | 'update'>;
+  readonly firewall: Pick<NodeFirewall, 'receive' | 'collect' | 'state'> | undefined;
   readonly restarts: RestartWatch | undefined;
   readonly converger: Converger;
   readonly telemetry: Telemetry;

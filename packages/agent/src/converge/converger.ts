@@ -19,6 +19,7 @@ import type { ServiceCommands } from './commands/service-commands.js';
 import type { ServiceLeftovers } from './commands/service-leftovers.js';
 import type { OpenState } from './drain/open-requests.js';
 import type { RepairOutcome } from './model/outcome.js';
+import type { Occupant } from './model/rendered.js';
 import type { ConvergeState } from './model/state.js';
 import type { CallProxies } from './proxy/call-proxies.js';
 
@@ -100,6 +101,10 @@ export interface Converger {
   pinnedPackages(): Promise<readonly string[]>;
   /** Installs a package for the agent's own use, without those that it recommends. Rejects with a StepError. */
   install?(name: string): Promise<void>;
+  /** The services in force, for the firewall. Undefined: they aren't known, or can't be rendered. */
+  occupants?(): Promise<readonly Occupant[] | undefined>;
+  /** Whether an attempt has the service. */
+  isChanging?(service: string): boolean;
   observed(): readonly ObservedService[];
   /** Services that load balancers shouldn't use, for the gossip; `*` alone: all services of this node. */
   draining(): readonly string[];

@@ -228,5 +228,6 @@ function watchedHost(
     isKeptOut,
   });
   const state = new StateFile(paths.state, secrets);
-  return { host: { run, probe, clock, supervisor, state, paths, packages: options.packages }, watcher };
+  const { packages, cover } = options;
+  return { host: { run, probe, clock, supervisor, state, paths, packages, cover }, watcher };
 }

@@ -36,8 +36,10 @@ import type { ManifestCheck } from './dry-run/manifest-check.js';
 import type { ServiceUpdates } from './loop/service-updates.js';
 import { listeningPort } from './model/listening-ports.js';
 import type { RepairOutcome } from './model/outcome.js';
+import type { Occupant } from './model/rendered.js';
 import { isStopped } from './model/state.js';
 import type { HostRendering } from './render/host-rendering.js';
+import type { RenderingCache } from './render/rendering-cache.js';
 import { buildReport, type ReportDeps } from './reports/report.js';
 import type { ServiceReports } from './reports/service-reports.js';
 import { restoreHostsLines } from './steps/hosts-lines.js';
@@ -57,6 +59,7 @@ export interface ConvergerDeps extends ReportDeps {
   readonly locks: HostLocks;
   readonly driftRepair: DriftRepair;
   readonly driftWatch: DriftWatch;
+  readonly renderings: RenderingCache;
   readonly check: ManifestCheck;
   readonly ahead: FetchAhead;
   readonly reports: ServiceReports;
@@ -117,7 +120,7 @@ export class HostConverger implements Converger {
     await watcher.watch(state.current.services);
     listener.observedChanged(this.observed());
     const ports = mergePorts(state.current.ports, this.#deps.calls.ports());
-    listener.backendPorts(...checkedPorts(ports, state.current));
+    listener.backendPorts(checkedPorts(ports, state.current));
     listener.reportChanged();
     loop.start();
     void stopOrphanedCopies(left, this.#deps);
@@ -244,6 +247,17 @@ export class HostConverger implements Converger {
   install(name: string): Promise<void> {
     const { host, locks, stop } = this.#deps;
     return locks.forStep('package', () => installOwnPackage(name, host, stop.stopping));
+  }
+
+  async occupants(): Promise<readonly Occupant[] | undefined> {
+    const { manifest, isLost } = this.#deps.host.state.current;
+    if (manifest === null || isLost) return isLost ? undefined : [];
+    const rendering = await this.#deps.renderings.get(manifest).catch(() => undefined);
+    return rendering?.services.flatMap(({ occupant }) => occupant ?? []);
+  }
+
+  isChanging(service: string): boolean {
+    return this.#deps.workers.of(service).isReserved;
   }
 
   observed(): readonly ObservedService[] {

@@ -8,6 +8,7 @@ import type { SignCertificate } from '../trust/certificates/issuer.js';
 import type { SecretStore } from '../trust/secrets/secret-store.js';
 import type { ControllerPackages } from './context/controller-packages.js';
 import type { Probe } from './context/health.js';
+import type { HostAccess } from './context/host-access.js';
 import type { ConvergeListener } from './context/listener.js';
 import type { TaskController } from './context/task-controller.js';
 import type { CheckDrain } from './drain/progress.js';
@@ -30,6 +31,7 @@ export interface ConvergerOptions {
   readonly tasks?: TaskController | undefined;
   /** Absent without a cluster. */
   readonly checkDrain?: CheckDrain | undefined;
+  readonly cover?: HostAccess['cover'];
   readonly logger: Logger;
   /** Default: the host's clock. */
   readonly clock?: Clock;

@@ -50,6 +50,8 @@ export interface AgentConfig {
   readonly stats: { readonly intervalMs: number };
   /** How often to check for drift. */
   readonly drift: { readonly intervalMs: number };
+  /** How long the rules of a service that was running without any only record its clients. */
+  readonly firewall: { readonly recordForMs: number };
   /** How often to look for system updates; 0: only on request. */
   readonly updates: { readonly intervalMs: number };
   readonly proxy?: ProxySettings;
@@ -67,13 +69,17 @@ export interface ClusterConfig {
 }
 
 interface ConfigFile
-  extends Omit<AgentConfig, 'cluster' | 'health' | 'spool' | 'logFiles' | 'stats' | 'drift' | 'updates'> {
+  extends Omit<
+    AgentConfig,
+    'cluster' | 'health' | 'spool' | 'logFiles' | 'stats' | 'drift' | 'firewall' | 'updates'
+  > {
   readonly cluster?: Pick<ClusterConfig, 'token' | 'tokenFile'> & { readonly controller: string | string[] };
   readonly health: { readonly listen: string; readonly drainWait: string };
   readonly spool: { readonly maxBytes: string | number };
   readonly logFiles: { readonly maxBytes: string | number };
   readonly stats: { readonly interval: string };
   readonly drift: { readonly interval: string };
+  readonly firewall: { readonly recordFor: string };
   readonly updates: { readonly interval: string };
 }
 
@@ -126,6 +132,7 @@ export const agentConfigSchema: JsonSchema = {
     }),
     stats: section({ interval }),
     drift: section({ interval }),
+    firewall: section({ recordFor: interval }),
     updates: section({ interval }),
     proxy: proxySchema,
     log: section({ level: { enum: ['trace', 'debug', 'info', 'warn', 'error', 'fatal', 'silent'] } }),
@@ -182,6 +189,7 @@ export function agentConfigDefaults(): object {
     logFiles: { maxBytes: '256MiB' },
     stats: { interval: '10s' },
     drift: { interval: '10s' },
+    firewall: { recordFor: '26h' },
     updates: { interval: '24h' },
     log: { level: 'info' },
   };
@@ -210,6 +218,7 @@ function complete({ cluster, ...read }: ConfigFile): AgentConfig {
     logFiles: { maxBytes: fileBytes },
     stats: { intervalMs },
     drift: { intervalMs: driftMs },
+    firewall: { recordForMs: parseDuration(read.firewall.recordFor) },
     updates,
   };
 }

@@ -9,6 +9,7 @@ const dataFiles = {
   lease: 'lease.json',
   members: 'members.json',
   nodeList: 'node-list.json',
+  firewall: 'firewall.json',
   hostNames: 'host-names.json',
   bans: bansFile as string,
   task: 'task.json',

@@ -49,16 +49,6 @@ t.test('a member serves while one of the ports in use accepts connections', asyn
   await until('the return of a', () => offline.serves(a));
 });
 
-t.test("a port that the service's firewall closes serves as long as its host answers", async (t) => {
-  const { offline, silent, asked } = backends(t);
-  offline.usePorts({ web: [80] }, ['web']);
-  offline.watch([member('a')]);
-  await until('some checks', () => asked.length > 3);
-  t.ok(offline.serves(member('a')));
-  silent.add('a:80');
-  await until('the end of the host', () => !offline.serves(member('a')));
-});
-
 t.test('one failed check changes nothing', async (t) => {
   const { offline, listening, asked, changes } = backends(t);
   offline.usePorts({ web: [80] });

@@ -41,7 +41,6 @@ interface Backend {
 export class OfflineBackends {
   readonly #options: OfflineBackendsOptions;
   #ports: BackendPorts = {};
-  #closedPorts: BackendPorts = {};
   #members: readonly MemberView[] = [];
   readonly #backends = new Map<string, Backend>();
   readonly #stopped = new AbortController();
@@ -55,10 +54,9 @@ export class OfflineBackends {
     return this.#ports;
   }
 
-  /** The ports in use may have changed. `closed`: services whose firewall refuses this node. */
-  usePorts(ports: BackendPorts, closed: readonly string[] = []): void {
+  /** The ports in use may have changed. */
+  usePorts(ports: BackendPorts): void {
     this.#ports = ports;
-    this.#closedPorts = Object.fromEntries(closed.map((service) => [service, ports[service] ?? []]));
     this.#check();
   }
 
@@ -102,20 +100,16 @@ export class OfflineBackends {
   async #ask(address: string): Promise<void> {
     const { connect = tryConnection, changed, intervalMs = 1000 } = this.#options;
     const problem = await connect(address);
-    // A firewall's refusal only shows that the host is up. Load balancers can tell more, and use a drained instance if they must.
-    const isUp =
-      problem === undefined ||
-      (problem === 'ECONNREFUSED' && this.#addresses(this.#closedPorts).has(address));
     const before = this.#backends.get(address);
-    const failures = isUp ? 0 : (before?.failures ?? 0) + 1;
+    const failures = problem === undefined ? 0 : (before?.failures ?? 0) + 1;
     const waitMs = failures < failuresUntilDown ? intervalMs : 10 * intervalMs;
     const backend = { failures, dueAt: performance.now() + waitMs };
     this.#backends.set(address, backend);
     if (isDown(before) !== isDown(backend) && !this.#stopped.signal.aborted) changed();
   }
 
-  #addresses(ports = this.#ports): Set<string> {
-    return new Set(this.#members.flatMap((member) => addressesOf(member, ports)));
+  #addresses(): Set<string> {
+    return new Set(this.#members.flatMap((member) => addressesOf(member, this.#ports)));
   }
 }
 

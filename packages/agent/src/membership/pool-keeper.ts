@@ -141,8 +141,8 @@ export class PoolKeeper {
   }
 
   /** The ports that load balancers on this node use now: see `OfflineBackends.usePorts`. */
-  useBackendPorts(ports: BackendPorts, closed?: readonly string[]): void {
-    this.#offline.usePorts(ports, closed);
+  useBackendPorts(ports: BackendPorts): void {
+    this.#offline.usePorts(ports);
     this.#poolChanged();
   }
 

@@ -14,6 +14,7 @@ import type { ClusterOperations } from './operations/cluster-operations.js';
 import type { ControllerChangeOperations } from './operations/controller-change-operations.js';
 import type { DriftOperations } from './operations/drift-operations.js';
 import type { EventOperations } from './operations/event-operations.js';
+import type { FirewallOperations } from './operations/firewall-operations.js';
 import type { GitOperations } from './operations/git-operations.js';
 import type { GossipKeyOperations } from './operations/gossip-key-operations.js';
 import type { HostCheckOperations } from './operations/host-check-operations.js';
@@ -67,6 +68,7 @@ export type {
   DriftOperations,
   EventOperations,
   FactorProof,
+  FirewallOperations,
   GitOperations,
   GossipKeyOperations,
   HostCheckOperations,
@@ -116,6 +118,7 @@ export interface OperationTypes
     AdoptionOperations,
     NameOperations,
     NetworkOperations,
+    FirewallOperations,
     GossipKeyOperations,
     TakeoverOperations,
     ControllerChangeOperations,

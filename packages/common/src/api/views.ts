@@ -28,6 +28,7 @@ export type * from './views/cluster-views.js';
 export type * from './views/controller-view.js';
 export type * from './views/error-view.js';
 export type * from './views/event-views.js';
+export type * from './views/firewall-views.js';
 export type * from './views/git-views.js';
 export type * from './views/gossip-key-views.js';
 export type * from './views/host-check-views.js';

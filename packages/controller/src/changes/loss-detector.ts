@@ -14,6 +14,7 @@ import {
   votersOf,
   withNamesOf,
 } from '@shoal/common';
+import type { PortChanges } from '../fleet/firewall/port-changes.js';
 import type { Nodes } from '../fleet/nodes/nodes.js';
 import { entryOf } from '../fleet/nodes/service-targets.js';
 import type { Rollouts } from '../fleet/rollout/rollouts.js';
@@ -31,11 +32,12 @@ export interface LossDetectorDeps {
   readonly rollouts: Pick<Rollouts, 'versions'>;
   readonly manifests: Pick<Manifests, 'content'>;
   readonly nodes: Pick<Nodes, 'places' | 'measured'>;
+  readonly portChanges: Pick<PortChanges, 'losses'>;
   /** What happens to a change with losses that nobody confirmed. */
   readonly unconfirmed: 'stop' | 'warn';
 }
 
-/** Finds what an outdated file would take away: running services, and the changes of others. */
+/** Finds what an outdated file would take away: running services, their clients, and the changes of others. */
 export class LossDetector {
   readonly #deps: LossDetectorDeps;
   /** What recent revisions changed, by the numbers of the revision before and after. */
@@ -47,8 +49,11 @@ export class LossDetector {
 
   /** Everything that is lost if this author applies the spec. `only`: it is an edit of these services. */
   async of(wanted: RevisionContent, author: string, only?: readonly string[]): Promise<Loss[]> {
-    if (only) return (await this.#removals(wanted)).filter(({ service = '' }) => only.includes(service));
-    return [...(await this.#removals(wanted)), ...(await this.#reverts(asWritten(wanted), author))];
+    const removals = (await this.#removals(wanted)).filter(
+      ({ service = '' }) => only?.includes(service) ?? true,
+    );
+    const reverts = only ? [] : await this.#reverts(asWritten(wanted), author);
+    return [...removals, ...(await this.#lockouts(wanted)), ...reverts];
   }
 
   /**
@@ -65,16 +70,22 @@ export class LossDetector {
   ): Promise<string[]> {
     const losses =
       mayRevert && !only
-        ? await this.#removals(wanted)
+        ? [...(await this.#removals(wanted)), ...(await this.#lockouts(wanted))]
         : [...(await this.of(wanted, author, only)), ...reverts];
     const texts = losses.map(({ text }) => text);
     if (texts.length === 0 || this.#deps.unconfirmed === 'warn') return texts;
-    const flag = losses.some(({ kind }) => kind === 'removal')
+    const flag = losses.some(({ kind }) => kind !== 'revert')
       ? '--yes (API: "confirmed": true)'
       : '--allow-reverts (API: "allowReverts": true)';
     throw new ShoalError('apply-unconfirmed', `This change needs confirmation. ${listed(texts, 10, ' ')}`, {
       hint: `Nothing was changed. If your file is outdated, get the current one: shoal revision show. To apply it anyway, add ${flag}.`,
     });
+  }
+
+  async #lockouts(next: RevisionContent): Promise<Loss[]> {
+    const { rollouts, manifests, portChanges } = this.#deps;
+    const { wanted } = rollouts.versions;
+    return wanted === 0 ? [] : portChanges.losses(await manifests.content(wanted), next);
   }
 
   async #specOf(revision: number | undefined): Promise<Spec | undefined> {

@@ -6,6 +6,7 @@ import {
   callsAmong,
   certificateUses,
   checkEmailDomains,
+  checkEnforcement,
   checkFeatures,
   checkImmutable,
   checkNewJson,
@@ -22,6 +23,8 @@ import {
   internServices,
   isMapping,
   memoizeByIdentity,
+  type NodePlace,
+  type NodeWithAddress,
   namedNodes,
   noticeText,
   type Problem,
@@ -180,6 +183,12 @@ export class SpecChecker {
     this.#checkCallers({ spec, blueprints }, document);
     await this.#checkImmutable({ spec, blueprints }, document);
     await checkPorts(spec, blueprints, nodes.addressedPlaces(), document);
+    const isRunning = (name: string, node: NodePlace): boolean =>
+      running.some(
+        ({ spec: { services } }) =>
+          Object.hasOwn(services, name) && runsOn(services[name] ?? { nodes: [] }, node),
+      );
+    await checkEnforcement({ spec, blueprints }, this.#withoutFirewall(), isRunning, document);
     await this.#checkFeatures({ spec, blueprints }, document);
     const texts = [...document.oddTexts(), ...warnings].map(formatProblem);
     const faults = faultNotices({ spec, blueprints }).map(noticeText);
@@ -193,6 +202,14 @@ export class SpecChecker {
       ...siteLossWarnings({ spec, blueprints }, nodes.places()),
     ];
     return { spec, blueprints, warnings: all, document, text: completed.text };
+  }
+
+  /** A node that has never connected has no facts. The status names it if it turns out to be one of these. */
+  #withoutFirewall(): NodeWithAddress[] {
+    const { nodes } = this.#deps;
+    return nodes
+      .addressedPlaces()
+      .filter(({ name }) => nodes.facts(name)['supervisor'] && !nodes.facts(name)['firewall']);
   }
 
   async #checkPins(
@@ -445,10 +462,7 @@ export class SpecChecker {
     const places = nodes.places();
     return {
       nodes: places,
-      // A node that has never connected has no facts. It refuses the manifest itself if it must.
-      withoutFirewall: places.filter(
-        ({ name }) => nodes.facts(name)['supervisor'] && !nodes.facts(name)['firewall'],
-      ),
+      withoutFirewall: this.#withoutFirewall(),
       removed: nodes.certificates.removedNames(),
       renamed: presentNames(places),
       secrets,

@@ -1,6 +1,5 @@
 import { setImmediate } from 'node:timers/promises';
 import {
-  admissionWarnings,
   balancersOf,
   callWarnings,
   changedBalancers,
@@ -17,10 +16,10 @@ import {
   type SpecAttachments,
   sharedUserWarnings,
   unknownServiceWarnings,
-  withAdmissionOrder,
 } from '@shoal/common';
 import type { Actor } from '../base/callers/actor.js';
 import type { CertificateDelivery } from '../fleet/certificate-delivery/certificate-delivery.js';
+import type { PortChanges } from '../fleet/firewall/port-changes.js';
 import { networkWarnings } from '../fleet/network/exposure.js';
 import type { DrainRequests } from '../fleet/nodes/drain-requests.js';
 import type { Nodes } from '../fleet/nodes/nodes.js';
@@ -73,6 +72,7 @@ export interface SpecPlannerDeps {
   readonly resolver: SpecResolver;
   readonly serviceEdits: Pick<ServiceEdits, 'merge'>;
   readonly losses: Pick<LossDetector, 'of'>;
+  readonly portChanges: Pick<PortChanges, 'describe'>;
   readonly revisions: Pick<Revisions, 'record'>;
   readonly manifests: Manifests;
   readonly targets: Pick<Targets, 'get' | 'good'>;
@@ -176,7 +176,6 @@ export class SpecPlanner {
     const rollout = planRollout(
       {
         ...content.spec,
-        services: withAdmissionOrder(running, content, nodes.places()),
         rollout: rolloutSettings(spec, owned),
       },
       next.map(({ place, next: { hash, manifest }, runningHash }, index) => {
@@ -217,6 +216,7 @@ export class SpecPlanner {
     const [shownOld, shown] = seesPlainSecrets(actor)
       ? [was, now]
       : [was && (await withoutPlainSecrets(was)), await withoutPlainSecrets(now, was)];
+    const ports = await this.#deps.portChanges.describe(running, content);
     return {
       basedOn: latest,
       against: this.#describe(compared),
@@ -237,6 +237,7 @@ export class SpecPlanner {
       ...(creation.missing && { create: creation.missing }),
       secrets: forSecrets.secrets,
       ...(losses.length === 0 ? {} : { losses }),
+      ...(ports.length > 0 && { ports }),
       ...(isPreview && { unchecked: uncheckedIn(input, pins) }),
       warnings: [
         ...warnings,
@@ -253,7 +254,6 @@ export class SpecPlanner {
         ...ruleBypasses(balancersOf(content, nodes.places())).map(({ text }) => text),
         ...(await callWarnings(content, hosts, changed)),
         ...(await networkWarnings(content, running, nodes, subset?.services)),
-        ...admissionWarnings(running, content, hosts, rollout.batches),
         ...Object.keys(spec.rollout?.rehearsal?.paths ?? {})
           .filter((name) => !Object.hasOwn(spec.services, name))
           .map((name) => `rollout.rehearsal.paths: unknown service "${name}"`),

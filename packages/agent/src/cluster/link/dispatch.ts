@@ -40,6 +40,8 @@ export interface DispatchDeps {
   hostNames?(names: HostNames__Output): void;
   /** The enrolled nodes. Default: ignored. */
   nodeList?(list: NodeList__Output): void;
+  /** Who may connect to this node's services, as JSON. Default: ignored. */
+  firewallPolicy?(json: string): void;
   /** The controller removed the node from the cluster. */
   removed(): void;
 }
@@ -94,6 +96,7 @@ function receiveDesiredState(
   link: LinkContext,
 ): void {
   const { converger, logger } = deps;
+  if (message.firewallPolicy) deps.firewallPolicy?.(message.firewallPolicy);
   if (message.drain) void converger.drain(message.drain.services);
   if (message.taskOrder) deps.tasks?.([message.taskOrder.task ?? [], message.taskOrder.others].flat());
   if (message.checkUpdates > 0) deps.checkUpdates?.(message.checkUpdates);

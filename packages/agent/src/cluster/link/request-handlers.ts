@@ -16,6 +16,7 @@ import { noSupply, openSupply } from '../../trust/certificates/supply.js';
 import type { CheckpointFiles } from '../../trust/enroll/checkpoint-files.js';
 import type { NodeIdentity } from '../../trust/enroll/stored-identity.js';
 import { openSealed } from '../../trust/secrets/open-sealed.js';
+import type { NodeFirewall } from '../../upkeep/firewall/node-firewall.js';
 import { verifyManifest } from './verify-offer.js';
 
 /** A handler for each row of `agentRequests`. None may throw. `identity`: the one of the connection. */
@@ -29,13 +30,14 @@ export type RequestHandlers = {
 interface HandlerDeps extends Pick<RequestHandlers, 'address'> {
   readonly checkpoint: Pick<CheckpointFiles, 'copy'>;
   readonly converger: Converger;
+  readonly firewall?: Pick<NodeFirewall, 'collect' | 'state'> | undefined;
   readonly membership: Membership;
   readonly telemetry: Telemetry;
 }
 
 /** How this node responds to the controller's requests. link.proto describes each. */
 export function requestHandlers(deps: HandlerDeps): RequestHandlers {
-  const { address, checkpoint, converger, membership, telemetry } = deps;
+  const { address, checkpoint, converger, firewall, membership, telemetry } = deps;
   return {
     stateCopy: async () => ({ copy: await checkpoint.copy() }),
     address,
@@ -58,6 +60,10 @@ export function requestHandlers(deps: HandlerDeps): RequestHandlers {
       return { unreachable: addresses.filter((_, at) => ports[at] === 'unreachable') };
     },
     answers: (request) => telemetry.traffic.answers(request),
+    visitors: async () => {
+      await firewall?.collect();
+      return { firewallJson: firewall ? JSON.stringify(firewall.state(true)) : '' };
+    },
     findPrograms: () =>
       orError(async () => ({ programsJson: JSON.stringify(await converger.findPrograms()) })),
     serviceReport: ({ service, report }) =>

@@ -1,5 +1,6 @@
 import {
   builtinBlueprintsDir,
+  checkEnforcement,
   checkFeatures,
   checkJson,
   checkPorts,
@@ -9,11 +10,13 @@ import {
   freeLimits,
   loadBlueprints,
   type Manifest,
+  type NodeWithAddress,
   parseSpec,
   parseYaml,
   readTextFile,
   runBlueprintChecks,
   ShoalError,
+  type SpecContent,
   withImplied,
   withImpliedNeeds,
 } from '@shoal/common';
@@ -31,6 +34,10 @@ export interface LocalSources {
   readonly secrets?: { readonly file: string; readonly values: readonly SecretValue[] };
   /** The running manifest: licensed features that it uses stay available. Default: none. */
   readonly running?: Manifest | undefined;
+  /** This host, if it has no firewall of Shoal's. Default: it has. */
+  readonly unable?: readonly NodeWithAddress[];
+  /** Gets a valid spec before its manifest is returned. */
+  readonly checked?: ((content: SpecContent) => Promise<void>) | undefined;
 }
 
 /** Cluster id in the manifests of standalone hosts. */
@@ -59,22 +66,32 @@ export async function compileLocal(sources: LocalSources): Promise<Manifest> {
   });
   const spec = parseSpec(text, sources.file);
   const blueprints = await loadBlueprints([builtinBlueprintsDir(), ...sources.blueprints]);
-  const { node, revision, secrets = { file: 'the file of secrets', values: [] } } = sources;
+  const { node, revision, unable = [], secrets = { file: 'the file of secrets', values: [] } } = sources;
   const names = secrets.values.map(({ name }) => name);
   const howToSet = (name: string) => `add it to ${secrets.file}: "${name}: VALUE"`;
   const document = checkJson(parseYaml(text, sources.file));
-  checkSpec(spec, blueprints, { nodes: [node], secrets: { names, howToSet } }, document);
+  checkSpec(
+    spec,
+    blueprints,
+    { nodes: [node], withoutFirewall: unable, secrets: { names, howToSet } },
+    document,
+  );
   await runBlueprintChecks(spec, blueprints, [node], document);
   await checkPorts(spec, blueprints, [node], document);
   const used = sources.running === undefined ? [] : featuresInForce(sources.running, blueprints);
   checkFeatures({ spec, blueprints }, standaloneLimits, used, document);
   const versions = Object.fromEntries(secrets.values.map(({ name, version }) => [name, version]));
-  return compileManifest({
-    spec: withImpliedNeeds(withImplied(spec, blueprints), blueprints),
-    blueprints,
+  const content = { spec: withImpliedNeeds(withImplied(spec, blueprints), blueprints), blueprints };
+  const isRunning = (service: string): boolean =>
+    sources.running?.services.some(({ name }) => name === service) ?? false;
+  await checkEnforcement(content, unable, isRunning, document);
+  const manifest = compileManifest({
+    ...content,
     secrets: versions,
     clusterId: standaloneClusterId,
     node,
     revision,
   });
+  await sources.checked?.(content);
+  return manifest;
 }

@@ -5,10 +5,14 @@ import type { Converger } from '../../converge/converger.js';
 import { OpenProblem } from '../../host/open-problem.js';
 import { fileEvent } from '../../observe/tail/file-watch.js';
 import { compileLocal, type LocalSources } from './compile-local.js';
+import type { LocalFirewall } from './local-firewall.js';
 import { type LocalSecretsSources, readLocalSecrets } from './local-secrets.js';
 
 /** What standalone mode needs. */
-export interface StandaloneOptions extends Omit<LocalSources, 'revision' | 'secrets' | 'running'> {
+export interface StandaloneOptions
+  extends Omit<LocalSources, 'revision' | 'secrets' | 'running' | 'checked'> {
+  /** Absent: the agent may not change the host's firewall. */
+  readonly firewall?: LocalFirewall | undefined;
   /** Sources of the secrets. Default: there are none. */
   readonly secrets?: LocalSecretsSources;
   readonly converger: Pick<Converger, 'offer' | 'report' | 'held'>;
@@ -31,6 +35,7 @@ export class Standalone {
   /** Only a node in a cluster has one. */
   readonly connection = undefined;
   readonly privateAddress = undefined;
+  readonly firewall: LocalFirewall | undefined;
   readonly #options: StandaloneOptions;
   readonly #abort = new AbortController();
   #revision = 0;
@@ -38,6 +43,7 @@ export class Standalone {
 
   constructor(options: StandaloneOptions) {
     this.#options = options;
+    this.firewall = options.firewall;
   }
 
   start(): void {
@@ -90,10 +96,20 @@ export class Standalone {
     try {
       const secrets = await this.#secrets();
       const revision = this.#revision + 1;
-      const { blueprints, node } = this.#options;
+      const { blueprints, node, unable = [] } = this.#options;
       const { runningHash = '' } = converger.report();
       const running = converger.held(runningHash);
-      const manifest = await compileLocal({ file, blueprints, node, ...secrets, revision, running });
+      const checked = this.firewall?.follow.bind(this.firewall);
+      const manifest = await compileLocal({
+        file,
+        blueprints,
+        node,
+        unable,
+        ...secrets,
+        revision,
+        running,
+        checked,
+      });
       this.problem.clear();
       const hash = manifestHash(manifest);
       if (hash === runningHash) return;

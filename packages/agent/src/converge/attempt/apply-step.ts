@@ -17,7 +17,9 @@ export async function changeHost(
   attempt: AttemptContext,
   validations: ValidationCache,
 ): Promise<void> {
-  const { rules, journal, signals, progress, watcher, locks } = attempt;
+  const { rules, journal, signals, progress, watcher, locks, host, scope } = attempt;
+  const isNew = !scope.isRollback && !host.state.current.services.some(({ name }) => name === service.name);
+  if (service.occupant) await host.cover?.(service.occupant, isNew);
   const context = stepContext(service, step.id, attempt);
   const signal = canEndHalfway(step) ? AbortSignal.any([context.signal, signals.superseded]) : context.signal;
   const apply = async (): Promise<string> => {

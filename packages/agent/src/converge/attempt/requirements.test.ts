@@ -5,7 +5,6 @@ import { needs } from '@shoal/common/testing/needs';
 import t, { type Test } from 'tap';
 import { TransientError } from '../../host/step-error.js';
 import type { ControllerPackages } from '../context/controller-packages.js';
-import { firewallLoadStep } from '../render/firewall.js';
 import { testContext } from '../steps/context.test.support.js';
 import { packageHandler } from '../steps/package.js';
 import { manifestOf, notesOf, startHost, toyService } from '../testing/harness.test.support.js';
@@ -168,7 +167,6 @@ t.test('after a step that may add a repository, the package step itself decides'
     [web, source],
     [setting(keep), web],
     [script, web],
-    [{ ...script, id: firewallLoadStep }, wants('web')],
     [{ ...source, check: ['true'] }, web],
   ])
     t.match(await problems(...steps), ["isn't in this host's apt sources"]);

@@ -1,7 +1,6 @@
 import type { HostAccess } from '../context/host-access.js';
 import type { RenderedService, RenderedStep } from '../model/rendered.js';
 import { isInForce } from '../model/state.js';
-import { firewallLoadStep } from '../render/firewall.js';
 import { checkContext } from '../steps/check-context.js';
 import { lookUp, unmetRequirement } from '../steps/package-lookup.js';
 import type { Requirement } from '../steps/package-verdict.js';
@@ -74,8 +73,6 @@ function mayChangeSources(step: RenderedStep, { steps }: RenderedService): boole
   if (step.type === 'package') return /(?<!lsb)-(release|repos?|keyring|apt)\b/.test(step.name);
   if (step.type === 'file' && onlyKeepsPackages.test(step.content)) return false;
   if (step.type !== 'exec') return 'path' in step && /^\/etc\/(apt|dnf|yum)\b/.test(step.path);
-  // The agent adds this one before the blueprint's steps.
-  if (step.id === firewallLoadStep) return false;
   const isDeclared = steps.some((one) => one.type === 'package' && one.minVersion !== undefined);
   return !isDeclared || /\b(apt|dpkg|dnf|yum|rpm|extrepo)\b/.test(step.command.join(' '));
 }

@@ -1,12 +1,10 @@
 import type { RenderedService } from '../model/rendered.js';
 import { proxyUnitPrefix } from '../proxy/local-proxy.js';
-import { firewallUnitPrefix } from '../render/firewall.js';
 import type { AttemptContext } from './attempt-context.js';
 import { disableUnit } from './remove-service.js';
 
 /** The units that only serve one service, by the start of their names. Others may be shared, or the host's own. */
-const helpers: readonly { readonly prefix: string; readonly step: string; readonly effect?: string }[] = [
-  { prefix: firewallUnitPrefix, step: 'firewall', effect: 'its ports are open to all hosts' },
+const helpers: readonly { readonly prefix: string; readonly step: string }[] = [
   { prefix: proxyUnitPrefix, step: 'proxy' },
   { prefix: 'shoal-off-site-', step: 'off-site' },
 ];
@@ -18,6 +16,6 @@ export async function retireUnits({ name, steps }: RenderedService, attempt: Att
     const helper = helpers.find(({ prefix }) => unit.startsWith(prefix));
     if (helper === undefined || steps.some((step) => step.type === 'unit' && step.unit === unit)) continue;
     await disableUnit(name, unit, attempt);
-    attempt.progress.event(name, helper.step, 'done', helper.effect ?? `${unit} stopped`);
+    attempt.progress.event(name, helper.step, 'done', `${unit} stopped`);
   }
 }

@@ -8,6 +8,7 @@ import {
   type ManifestTask,
   type PublishedPort,
 } from '@shoal/common';
+import { macAddress } from '../model/occupant.js';
 import { taskCommand, terminalOption } from '../model/task-arguments.js';
 import { taskKey } from '../model/task-names.js';
 import { execLine } from './exec-line.js';
@@ -79,6 +80,7 @@ export function containerUnit(plan: ContainerPlan, part: 'whole' | 'former' | 'e
       : [...podman, 'kill', `--signal=${reloadSignal}`, name];
   const reload = reloadSignal === undefined ? [] : [...copy('cp'), ...check, execLine(signal)];
   const stopSeconds = Math.ceil(stopTimeoutMs / 1000);
+  const options = [...serviceOptions(service), ...(part === 'whole' ? macOption(plan, '') : [])];
   return [
     '# Written by Shoal. Changes are overwritten.',
     '[Unit]',
@@ -116,7 +118,7 @@ export function containerUnit(plan: ContainerPlan, part: 'whole' | 'former' | 'e
     `ExecStartPre=-${execLine(['sh', '-c', backoff, 'sh', `${copies}/delay`, `${identifier}.service`])}`,
     ...copy('install', '-m', '0444').map((line) => `ExecStartPre=${line}`),
     ...permit(plan, copies).map((command) => `ExecStartPre=${execLine(command)}`),
-    `ExecStart=${execLine(runCommand(plan, copies, stopSeconds, part !== 'essential'), ' \\\n  ')}`,
+    `ExecStart=${execLine(runCommand(plan, copies, stopSeconds, part !== 'essential', options), ' \\\n  ')}`,
     ...reload.map((line) => `ExecReload=${line}`),
     `ExecStop=-${execLine([...podman, 'stop', '--ignore', name])}`,
     // `--volumes` only removes those without a name.
@@ -146,6 +148,7 @@ export function containerTask(plan: ContainerPlan, task: ManifestTask): string[]
     '--cgroups=split',
     '--no-healthcheck',
     '--log-driver=none',
+    ...macOption(plan, task.name),
     ...(task.input ? ['--interactive', '--detach-keys=', terminalOption] : []),
   ]);
   return [
@@ -171,6 +174,10 @@ function permit({ files, settings: { permissions = {} } }: ContainerPlan, copies
   });
 }
 
+function macOption({ service, settings }: ContainerPlan, role: string): string[] {
+  return settings.network === 'bridge' ? [`--mac-address=${macAddress(service, role)}`] : [];
+}
+
 function serviceOptions(service: string): string[] {
   return [
     `--name=${containerName(service)}`,
@@ -192,7 +199,7 @@ function runCommand(
   copies: string,
   stopSeconds: number,
   isWhole: boolean,
-  options: readonly string[] = serviceOptions(plan.service),
+  options: readonly string[],
 ): string[] {
   const { service, settings, image, files, facts } = plan;
   const { entrypoint = [], command = [], environment = {}, volumes = [], ports = [], memory } = settings;

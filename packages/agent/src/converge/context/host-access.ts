@@ -1,6 +1,7 @@
 import type { Clock } from '../../host/clock.js';
 import type { RunCommand } from '../../host/command.js';
 import type { Supervisor } from '../../supervise/supervisor.js';
+import type { Occupant } from '../model/rendered.js';
 import type { StateFile } from '../model/state-file.js';
 import type { ControllerPackages } from './controller-packages.js';
 import type { Probe } from './health.js';
@@ -15,5 +16,7 @@ export interface HostAccess {
   readonly state: StateFile;
   /** The controller's repository. Absent without a cluster. */
   readonly packages?: ControllerPackages | undefined;
+  /** See `NodeFirewall.cover`. Absent: the host has no firewall of Shoal's. */
+  readonly cover?: ((occupant: Occupant, isNew: boolean) => Promise<void>) | undefined;
   readonly paths: ConvergePaths;
 }

@@ -9,7 +9,7 @@ export interface ConvergeListener {
   stepEvent(event: StepEvent): void;
   observedChanged(services: readonly ObservedService[]): void;
   /** The result of `checkedPorts`, after each rendering. */
-  backendPorts(ports: BackendPorts, closed?: readonly string[]): void;
+  backendPorts(ports: BackendPorts): void;
   /** A line of a child process's output (process supervisor). */
   processOutput(service: string, line: string): void;
 }

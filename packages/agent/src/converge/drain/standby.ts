@@ -2,7 +2,6 @@ import { servicesOfTags } from '@shoal/common';
 import type { BackendPorts } from '../../membership/offline-backends.js';
 import { runsRefused } from '../../membership/refused-tag.js';
 import type { TemplateFacts } from '../model/facts.js';
-import { entryIn } from '../model/part.js';
 import type { ConvergeState } from '../model/state.js';
 import { peerAvailability } from './peer-availability.js';
 
@@ -24,16 +23,10 @@ export function isStandby(
 
 /**
  * The ports to check on nodes whose agent is offline: those that load balancers here use, and those of refused services.
- * Otherwise a refused version would step in whenever the other instance's agent restarts. `closed`: the services whose
- * firewall doesn't admit this node.
+ * Otherwise a refused version would step in whenever the other instance's agent restarts.
  */
-export function checkedPorts(
-  used: BackendPorts,
-  { manifest, services, kept }: ConvergeState,
-): [ports: BackendPorts, closed: string[]] {
+export function checkedPorts(used: BackendPorts, { services, kept }: ConvergeState): BackendPorts {
   const refused = services.filter(({ name }) => kept?.refused.includes(name) && !Object.hasOwn(used, name));
   const own = refused.map((service) => [service.name, (service.origins ?? []).map(({ port }) => port)]);
-  const isClosed = (name: string): boolean =>
-    entryIn(manifest, name)?.firewall?.services.includes(name) === false;
-  return [{ ...Object.fromEntries(own), ...used }, refused.map(({ name }) => name).filter(isClosed)];
+  return { ...Object.fromEntries(own), ...used };
 }

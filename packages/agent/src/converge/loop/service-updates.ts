@@ -118,7 +118,7 @@ export class ServiceUpdates {
       const { changesInMs, ports } = await renderings.get(manifest);
       if (manifest !== host.state.current.manifest) return;
       const used = mergePorts(ports, this.#options.calls.ports());
-      listener.backendPorts(...checkedPorts(used, host.state.current));
+      listener.backendPorts(checkedPorts(used, host.state.current));
       this.schedule.lookAgainIn(changesInMs);
     } catch (err) {
       logger.warn(

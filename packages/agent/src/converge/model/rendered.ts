@@ -390,6 +390,20 @@ export interface SuppliedVersions {
   readonly trust?: { readonly ca: string; readonly crl?: string | undefined } | undefined;
 }
 
+/** What a host's firewall must know about one of its services. */
+export interface Occupant {
+  readonly name: string;
+  readonly ports: readonly ListeningPort[];
+  /** The addresses of its local proxies. */
+  readonly proxies: readonly string[];
+  /** The Unix users that its processes run as. Some may not exist yet. */
+  readonly users: readonly string[];
+  /** Its own units, without its proxies. */
+  readonly units: readonly string[];
+  /** Its container's network. Absent: it has none. */
+  readonly network?: 'host' | 'bridge';
+}
+
 /** A service that is ready to be applied. */
 export interface RenderedService {
   /** Its main port, if it has one. */
@@ -430,6 +444,8 @@ export interface RenderedService {
   readonly actions?: readonly ActionDefinition[];
   /** Absent: none. */
   readonly tasks?: readonly RenderedTask[];
+  /** Not in the digest. Absent: the firewall leaves it alone. */
+  readonly occupant?: Occupant;
   /** The service has secrets, so the fields above may contain them. */
   readonly confidential: boolean;
   /** SHA-256 of everything else: renderings with the same digest require the same on the host. */

@@ -7,7 +7,6 @@ import type { HostAccess } from '../context/host-access.js';
 import { withFollowed } from '../follow/followed.js';
 import type { HostAddresses } from '../follow/host-addresses.js';
 import type { TemplateFacts } from '../model/facts.js';
-import { mainPortOf } from '../model/listening-ports.js';
 import type { RenderedService } from '../model/rendered.js';
 import type { ConvergeState, ProxyNode } from '../model/state.js';
 import { StepFailed } from '../model/step-failed.js';
@@ -109,7 +108,6 @@ export class HostRendering {
       sizeOf,
       proxiesOn,
       clusterCa: supply.ca || (borrowed?.ca ?? ''),
-      portInForce: (service) => mainPortOf(state.current.manifest, service),
       suppliedOf,
     });
     const followed = await withFollowed(rendered, state.current, addresses);

@@ -41,6 +41,4 @@ t.test("a service that can't be rendered fails with the code of its cause", asyn
       ({ failure }: StepFailed) => failure.parts?.[0]?.code,
     );
   t.equal(await codeWith({ variables: { a: '{{ missing }}' } }), 'render-failed');
-  const firewall = { ports: [8080], services: [], nodes: [] };
-  t.equal(await codeWith({ firewall }), 'firewall-unavailable');
 });

@@ -1,18 +1,8 @@
 import { mkdir } from 'node:fs/promises';
-import {
-  coded,
-  exposedPorts,
-  kindOfService,
-  type ListeningPort,
-  type Manifest,
-  type ManifestService,
-  mainPortIn,
-  type PoolMemory,
-  privateSources,
-  withPrivateSources,
-} from '@shoal/common';
+import { coded, type Manifest, type ManifestService, type PoolMemory } from '@shoal/common';
 import type { SupervisorKind } from '../../host/config.js';
 import { StepError } from '../../host/step-error.js';
+import { serviceHosts } from '../../membership/service-hosts.js';
 import type { SuppliedCredentials } from '../certificates/supplied.js';
 import type { DigestOf } from '../files/file-digest.js';
 import type { TemplateFacts } from '../model/facts.js';
@@ -22,7 +12,6 @@ import { notReady } from '../proxy/call-proxy.js';
 import { type LocalProxy, proxyStatuses } from '../proxy/local-proxy.js';
 import { withProxySteps } from '../proxy/proxy-steps.js';
 import { type ProxiesOn, type SizeOf, templateContext, templateMember } from '../template/context.js';
-import { admittedAddresses, type ClosedPorts, firewallSteps } from './firewall.js';
 import { RenderError, renderService } from './render-service.js';
 import type { RenderedPools } from './rendered-pools.js';
 
@@ -47,8 +36,6 @@ export async function renderManifest(
     readonly proxiesOn: ProxiesOn;
     /** The cluster's CA for services, as PEM. Default: unknown. */
     readonly clusterCa?: string;
-    /** A service's main port in the manifest in force. Default: unknown. */
-    readonly portInForce?: (service: string) => number | undefined;
     /** The certificates and challenges of a service; default none. Throws StepFailed. */
     readonly suppliedOf?: (service: ManifestService) => Promise<SuppliedCredentials | undefined>;
   },
@@ -61,11 +48,8 @@ export async function renderManifest(
     const own = { directory, pools, proxyStatus: proxyStatuses(service) };
     const context = templateContext(supplied?.service ?? service, facts, { ...options, ...own });
     try {
-      const render = (one: ManifestService) => renderService(one, context, supplied, options.runsDirectory);
-      const open = withProxies(service, facts, options.supervisor, options.clusterCa);
-      // A container's ports follow from its rendered steps, and the rules must be among the steps of the digest.
-      const ports = service.publicPorts && (await render(open)).ports;
-      services.push(await render(withFirewall(open, facts, ports, options.portInForce?.(service.name))));
+      const whole = withProxies(service, facts, options.supervisor, options.clusterCa);
+      services.push(await renderService(whole, context, supplied, options.runsDirectory));
       await mkdir(directory, { recursive: true, mode: 0o700 });
     } catch (thrown) {
       throw StepFailed.of(service.name, thrown instanceof RenderError ? thrown.step : 'render', thrown);
@@ -86,44 +70,10 @@ function withProxies(
       "the controller hasn't sent the cluster's CA, which its proxy needs to verify the database",
     );
   const hostsOf = ({ service: name, nodes }: LocalProxy) =>
-    admittedAddresses({ nodes: [nodes], services: [name] }, members.map(templateMember), enrolled);
+    serviceHosts(name, [nodes], members.map(templateMember), enrolled);
   const whole = withProxySteps(service, hostsOf, ca);
   if (whole !== service && supervisor !== 'systemd') throw new StepError(coded('proxy-needs-systemd', {}));
   return whole;
-}
-
-/**
- * The rules come first, so that the port is never open. The old version then still listens on `formerPort`, which stays
- * closed like the main port. Throws StepError on a host that can't enforce them.
- */
-function withFirewall(
-  service: ManifestService,
-  { facts, members, enrolled, node }: TemplateFacts,
-  ports: readonly ListeningPort[] = [],
-  formerPort?: number,
-): ManifestService {
-  const { name, firewall, publicPorts = [], steps } = service;
-  const internal = exposedPorts(kindOfService(service), ports).filter((port) => !publicPorts.includes(port));
-  if (firewall === undefined && internal.length === 0) return service;
-  if (facts['firewall'] === undefined) throw new StepError(coded('firewall-unavailable', {}));
-  const admitted = (who: Parameters<typeof admittedAddresses>[0]): string[] =>
-    withPrivateSources(
-      admittedAddresses(who, members.map(templateMember), enrolled),
-      privateSources(enrolled, node.name),
-    );
-  const main = mainPortIn(service.params);
-  const withFormer = (closed: readonly number[]): readonly number[] =>
-    formerPort && main && closed.includes(main) ? [...new Set([...closed, formerPort])] : closed;
-  const groups: ClosedPorts[] = firewall
-    ? [{ ports: withFormer(firewall.ports), addresses: admitted(firewall) }]
-    : [];
-  if (internal.length > 0)
-    groups.push({
-      ports: publicPorts.includes(formerPort ?? 0) ? internal : withFormer(internal),
-      addresses: admitted({ nodes: ['all'], services: [] }),
-      admitsContainers: true,
-    });
-  return { ...service, steps: [...firewallSteps(name, groups), ...steps] };
 }
 
 /**

@@ -29,6 +29,7 @@ import { renderContainer } from '../container/render-container.js';
 import { withoutSecrets } from '../container/without-secrets.js';
 import { commandIntervalMs } from '../context/command-health.js';
 import { isConfidential } from '../model/encryption.js';
+import { occupantOf } from '../model/occupant.js';
 import type {
   Follows,
   RenderedHealth,
@@ -144,6 +145,14 @@ export async function renderService(
     ...(ports === undefined ? {} : { ports }),
     ...(replaces === undefined ? {} : { replaces }),
     ...(follows === undefined ? {} : { follows }),
+    occupant: occupantOf(
+      service,
+      { ...parts, ports: ports ?? [] },
+      {
+        proxies: [...proxies, ...(parts.calls ?? [])].map(({ host }) => host),
+        ...(settings && { network: settings.network === 'bridge' ? 'bridge' : 'host' }),
+      },
+    ),
     confidential: isConfidential(service),
     digest,
   };

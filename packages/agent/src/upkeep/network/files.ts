@@ -1,6 +1,6 @@
 import { dirname } from 'node:path';
 import { formatAddress } from '@shoal/common';
-import { restoreDropin } from '../../converge/render/firewall.js';
+import { restoreDropin } from '../../host/nftables.js';
 import { tunnelInterface } from '../../membership/own-address.js';
 import { filterRules, filterTable, priorities, routingRules, routingTable } from './rules.js';
 import type { NetworkSetup } from './setup.js';
@@ -168,7 +168,7 @@ export function networkFiles(setup: NetworkSetup, privateKey: string | undefined
     [controlFile, control(setup)],
     [`${units}/${rulesUnit}`, rulesUnitText],
     [`${units}/${tunnelUnit}`, tunnelUnitText],
-    [dropin, restoreDropin(rulesUnit, rules)],
+    [dropin, restoreDropin(rulesUnit, `nft -f ${rules}`)],
   ]);
   return privateKey === undefined ? files : files.set(tunnelFile, wireguardConfig(setup, privateKey));
 }

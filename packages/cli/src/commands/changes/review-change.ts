@@ -47,7 +47,7 @@ export async function reviewChange(
   if (plan === undefined || (change.basedOn ?? plan.basedOn) !== plan.basedOn) return change;
   context.progress((paint) => planSummary(plan, paint));
   const mayRevert = change.allowReverts || change.basedOn !== undefined;
-  const losses = (plan.losses ?? []).filter(({ kind }) => kind === 'removal' || !mayRevert);
+  const losses = (plan.losses ?? []).filter(({ kind }) => kind !== 'revert' || !mayRevert);
   if (losses.length === 0 || !canConfirm) return change;
   context.note(
     warningLines(

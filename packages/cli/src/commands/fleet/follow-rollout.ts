@@ -31,6 +31,7 @@ import {
   undoCommand,
 } from '../../terminal/output/rollout.js';
 import { type Palette, palette, printable } from '../../terminal/output/text.js';
+import { awaitFirewall, refusalsText } from './follow-firewall.js';
 import { awaitEncryption } from './follow-network.js';
 
 /** Delay before an unreachable controller is asked again, in ms. */
@@ -154,6 +155,7 @@ function failure(
   rollout: RolloutView,
   context: CommandContext,
   requested: RequestedEnd | undefined,
+  refusals: string,
 ): ShoalError | undefined {
   if (isDone(rollout, requested)) return undefined;
   const { revision, status, request } = rollout;
@@ -174,7 +176,7 @@ function failure(
   }
   if (status === 'failed') {
     const text = `The rollout of revision ${revision} failed. ${message}\n${failuresText(rollout, context.paint)}`;
-    return new ShoalError('rollout-failed', text.trimEnd(), {
+    return new ShoalError('rollout-failed', `${text.trimEnd()}\n${refusals}`.trimEnd(), {
       hint: 'Nodes that it had not reached are unchanged. Fix the spec and roll it out again.',
     });
   }
@@ -282,10 +284,13 @@ export async function followRollout(
   await watchUntilEnd(context, client, { revision, timeoutMs }, print).finally(() => clearInterval(ticks));
   const ended = await findRollout(context, client, { revision });
   const end = wait ? await afterWatch(context, client, ended) : ended;
-  const failed = failure(end, context, requested) ?? notStarted(end, deploy);
+  const refusals = end.status === 'failed' ? await refusalsText(client, end) : '';
+  const failed = failure(end, context, requested, refusals) ?? notStarted(end, deploy);
   const leftMs = timeoutMs && Math.max(1000, timeoutMs - (performance.now() - begun));
-  if (end.status === 'succeeded' && failed === undefined && deploy?.withSpec !== false)
+  if (end.status === 'succeeded' && failed === undefined && deploy?.withSpec !== false) {
+    await awaitFirewall(client, end);
     await awaitEncryption(context, client, end, leftMs);
+  }
   const isShown = context.json ? asOutput : failed !== undefined;
   if (isBrief && failed === undefined)
     context.print(briefRolloutText(end, await changedServices(client, end), context.paint, deploy));

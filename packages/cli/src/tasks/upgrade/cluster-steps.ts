@@ -107,6 +107,12 @@ function plainSecretSteps({ withPlainSecrets: services }: ClusterFacts): Upgrade
     'The spec has passwords or keys as plain text, which viewers could read until now. They keep working, but a new or changed one must be a secret. Change them, and write { secret: NAME }';
   return services.length === 0 ? [] : [{ name: 'plain-secrets', services, text, stops: false }];
 }
+const closedPorts: UpgradeStep = {
+  name: 'closed-ports',
+  services: [],
+  text: "Services will refuse clients that the spec doesn't connect to them. For 26 hours they only record those, and one that sees any stays open. Nodes install nftables. After the upgrade, see: shoal firewall",
+  stops: false,
+};
 
 const tunnel: UpgradeStep = {
   name: 'tunnel',
@@ -135,6 +141,7 @@ export function clusterSteps(facts: ClusterFacts): UpgradeStep[] {
   });
   const steps = [
     ...defaults,
+    ...(count(facts) > 0 ? [closedPorts] : []),
     ...(facts.hasJoinToken ? [newHosts] : []),
     ...(facts.hasAlertReceivers ? [moreAlerts] : []),
     ...suspendedTokens(facts),

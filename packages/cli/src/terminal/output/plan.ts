@@ -29,10 +29,15 @@ export function planSummary(plan: Plan, paint: Palette): string {
     creationLines(plan, paint),
     blueprintLines(plan.blueprints, paint),
     ...plan.secrets.map((secret) => secretLine(secret, paint)),
+    portLines(plan),
     ...intendedWords(plan.rollout.intended).map((words) => `${printable(words)}\n`),
   ].join('');
   const touched = plan.nodes.filter(({ action }) => action !== 'same').length;
   return lines === '' ? '' : `This change affects ${touched} of ${plan.nodes.length} nodes:\n${lines}`;
+}
+
+function portLines({ ports = [] }: Plan): string {
+  return ports.map((text) => `${printable(text)}.\n`).join('');
 }
 
 function isSameSpec(plan: Plan): boolean {
@@ -76,6 +81,7 @@ export function planText(
     creationLines(plan, paint),
     blueprintLines(plan.blueprints, paint),
     ...plan.secrets.map((s) => secretLine(s, paint)),
+    portLines(plan),
     warnings,
     plan.placement === undefined ? '' : `\n${placementText(plan.placement, paint)}`,
     plannedRolloutText(plan.rollout),

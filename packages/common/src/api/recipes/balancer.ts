@@ -14,7 +14,7 @@ import { freePort, takenPorts, toPort } from './ports.js';
 import type { Question, Texts } from './question.js';
 import { freeName, type RecipeContext } from './recipe.js';
 import type { RecipeBuilder } from './recipe-builder.js';
-import { canFilter, hasSeveralSites, nodesOn } from './spread.js';
+import { hasSeveralSites, nodesOn } from './spread.js';
 
 /** The load balancer that a recipe uses. */
 export interface Entrance {
@@ -145,7 +145,6 @@ export function expose(
   const tls = certificate ? { certificate } : builder.certificate('', host);
   const { checkPath, checkPort: _, ...unchecked } = target;
   const backend = { service: name, ...(blueprint === 'haproxy' ? target : unchecked) };
-  restrictToBalancers(builder);
   if (shared !== undefined) {
     const params = ['services', shared.name, 'params'];
     const { backends = {}, tlsPort: present = 443 } = (shared.params ?? {}) as BalancerParams;
@@ -170,10 +169,4 @@ export function expose(
     ...(around.isOneMachine && { listenOn: 'node', adminPort: builder.port(9181) }),
     ...(host && { backends: { [name]: backend }, sites: [{ hosts: [host], tls, backend: name }] }),
   });
-}
-
-/** Only if all nodes of the main service can enforce it. */
-function restrictToBalancers(builder: RecipeBuilder): void {
-  if (canFilter(nodesOn(builder.around, builder.nodes)))
-    builder.set(['services', builder.name, 'reachableFrom'], 'balancers');
 }

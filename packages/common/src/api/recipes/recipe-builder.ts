@@ -58,7 +58,7 @@ export class RecipeBuilder implements Answers {
 
   /**
    * Adds a service, whose name is the recipe's and `suffix`. Ports that `params` doesn't set move if they are taken.
-   * `publicPorts`: those that stay open on exposed nodes. Default: none, or all of a load balancer.
+   * `publicPorts`: those that must be public although they wouldn't be.
    */
   service(
     suffix: string,
@@ -66,7 +66,7 @@ export class RecipeBuilder implements Answers {
     params: object,
     {
       nodes = this.nodes,
-      publicPorts = [],
+      publicPorts,
       ...more
     }: Partial<Pick<ServiceSpec, 'nodes' | 'needs' | 'publicPorts'>> = {},
   ): void {
@@ -74,13 +74,11 @@ export class RecipeBuilder implements Answers {
       const port = key in params ? usual : this.port(usual, usual, nodes);
       return port === usual ? [] : [[key, port]];
     });
-    const own = nodesOn(this.around, nodes);
-    const closed = suffix !== '-lb' && usePublicNetwork(own) && canFilter(own) && { publicPorts };
     const service = {
       blueprint,
       nodes,
       ...more,
-      ...closed,
+      ...(publicPorts && canFilter(nodesOn(this.around, nodes)) && { publicPorts }),
       params: { ...params, ...Object.fromEntries(moved) },
     };
     this.set(['services', this.name + suffix], service);

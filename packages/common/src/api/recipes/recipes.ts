@@ -137,9 +137,7 @@ const apiGateway: Recipe = {
     });
     if (called?.reachableFrom === 'balancers') {
       builder.set(['services', service, 'reachableFrom'], 'balancers-and-callers');
-      builder.notes.push(
-        `So far, only load balancers reach ${service}. It will also admit the gateway’s nodes.`,
-      );
+      builder.notes.push(`So far, only load balancers reach ${service}. It will also admit the gateway.`);
     }
     expose(builder, entrance, { port });
     return builder.addition;

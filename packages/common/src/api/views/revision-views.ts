@@ -277,10 +277,10 @@ export interface PlanGate {
 
 /** Something that a change takes away, and that its author should confirm. */
 export interface Loss {
-  /** `removal`: a service stops on nodes. `revert`: a change by someone else is undone. */
-  readonly kind: 'removal' | 'revert';
+  /** `removal`: a service stops on nodes. `revert`: a change by someone else is undone. `lockout`: a port closes that has clients. */
+  readonly kind: 'removal' | 'revert' | 'lockout';
   readonly text: string;
-  /** Of a removal. */
+  /** Of a removal or a lockout. */
   readonly service?: string;
 }
 
@@ -310,5 +310,7 @@ export interface Plan {
   readonly secrets: readonly PlanSecret[];
   /** Absent if there are none. */
   readonly losses?: readonly Loss[];
+  /** Sentences about the ports that become public, or closed. Absent: none. */
+  readonly ports?: readonly string[];
   readonly warnings: readonly string[];
 }

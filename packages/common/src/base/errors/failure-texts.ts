@@ -70,7 +70,7 @@ export const failureTexts = {
   'render-failed': '{detail}',
   'services-conflict': '{detail}',
   'proxy-needs-systemd': '"via: proxy" needs systemd, but this agent has "supervisor: process"',
-  'firewall-unavailable': 'reachableFrom needs systemd, and the right to change the firewall (CAP_NET_ADMIN)',
+  'firewall-failed': "its ports would be open, because the firewall's rules can't be loaded: {detail}",
   'tasks-need-systemd': 'tasks need the supervisor systemd',
   'certificate-not-sent':
     'the controller didn\'t send certificate "{name}". Check that it exists (shoal certificate ls), and look for errors in the controller\'s log',

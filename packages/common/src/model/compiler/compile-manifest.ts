@@ -49,7 +49,6 @@ import { awaitedTasks } from './awaited-tasks.js';
 import { compileSteps, withoutUnusedPrograms } from './compile-steps.js';
 import { orderedServicesOn, placementOfService } from './placement.js';
 import { proxiesOf, usesProxies } from './proxies.js';
-import { firewallOf } from './reachability.js';
 
 /** The input for a manifest. */
 export interface ManifestSources {
@@ -121,7 +120,6 @@ export function compileManifest(sources: ManifestSources, known: ServiceEntries 
     const proxies = usesProxies(blueprint) ? proxiesOf(name, spec, blueprints) : undefined;
     const images = Object.hasOwn(sources.images ?? {}, name) ? sources.images?.[name] : undefined;
     const tasks = [...awaitedTasks(service, blueprint, sources), ...compileTasks(service, blueprint, images)];
-    const firewall = firewallOf(name, spec, blueprints);
     const mainPorts = blueprint.follows?.ports && pooledMainPorts(name, spec, blueprints);
     // Without a path, the check only connects, and the manifest needn't change with the names.
     const forwarded =
@@ -135,9 +133,7 @@ export function compileManifest(sources: ManifestSources, known: ServiceEntries 
       ...placeTexts(referencePlaces(blueprint, params), databases, sources, isBridged(blueprint, params)),
       ...(images === undefined ? {} : { images }),
       ...(tunnels.length > 0 && { tunnels }),
-      ...(firewall && { firewall }),
       ...(mainPorts && { mainPorts }),
-      ...(service.publicPorts && { publicPorts: service.publicPorts }),
       ...compileLogPolicy(name, service, secrets, problems),
       ...(forwarded.length > 0 && { forwarded }),
       ...(tasks.length > 0 && { tasks }),

@@ -128,16 +128,6 @@ export interface ManifestTask
   readonly owner?: { readonly service: string; readonly mayRun: boolean };
 }
 
-/** Who may connect to a service's ports. */
-export interface ManifestFirewall {
-  /** TCP, sorted. */
-  readonly ports: readonly number[];
-  /** Its load balancers, and the service itself if it has peers. */
-  readonly services: readonly string[];
-  /** Where those run. */
-  readonly nodes: readonly NodeSelector[];
-}
-
 /** A service on one node: the blueprint's parts and the node's parameters, with unrendered templates. */
 export interface ManifestService {
   readonly name: string;
@@ -174,10 +164,6 @@ export interface ManifestService {
   readonly proxies?: readonly NodeSelector[];
   /** See `FollowDefinition.ports`. Absent: all of its pools keep their ports. */
   readonly mainPorts?: Readonly<Record<string, number>>;
-  /** Absent: any host can connect to it. */
-  readonly firewall?: ManifestFirewall;
-  /** Only nodes can connect to its other ports. Absent: any host can. */
-  readonly publicPorts?: readonly number[];
   /** Other services refer to it. Only set without `proxies`, and on nodes whose services may not fit into the tags. */
   readonly pooled?: true;
   /** The names of all nodes of the service, sorted; absent if its blueprint has no `peers`. */

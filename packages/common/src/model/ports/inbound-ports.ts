@@ -55,12 +55,10 @@ function impliedPorts(kind: BlueprintKind, { name, port }: Pick<ListeningPort, '
   return kind === 'identity-server' && name === 'cache' ? [port + 50_000] : [];
 }
 
-/** The TCP ports of a service that other hosts could reach, sorted. */
-export function exposedPorts(kind: BlueprintKind, ports: readonly ListeningPort[]): number[] {
-  const found = ports
-    .filter(({ address, protocol }) => protocol === 'tcp' && isExposed(address))
-    .flatMap((one) => [one.port, ...impliedPorts(kind, one)]);
-  return [...new Set(found)].filter((port) => port <= 65_535).sort((a, b) => a - b);
+/** The declared ports of a service, and those that follow from them. */
+export function withImpliedPorts(kind: BlueprintKind, ports: readonly ListeningPort[]): ListeningPort[] {
+  const implied = ports.flatMap((one) => impliedPorts(kind, one).map((port) => ({ ...one, port })));
+  return [...ports, ...implied.filter(({ port }) => port <= 65_535)];
 }
 
 /** The gossip's port, which each of these members connects to. */

@@ -20,10 +20,9 @@ function clientsOf(
   { services }: Manifest,
   others: readonly NodeWithAddress[],
 ): PortClients[] {
-  const { name, firewall, proxies } = service;
+  const { name, proxies } = service;
   const { port } = ports.find((one) => /^(https?|tcp|login|ldaps|postgresql|redis)$/.test(one.name)) ?? {};
   if (port === undefined || kindOfService(service) === 'load-balancer') return [];
-  if (firewall) return [{ port, from: addressesOn(firewall.nodes, others), fromEach: true }];
   if (proxies?.length === 0) return [];
   // Several can be a chain, of which only the last connects.
   if (proxies?.length === 1) return [{ port, from: addressesOn(proxies, others), fromEach: true }];

@@ -4,7 +4,7 @@ import { balancersOf } from '../balancers/balancers.js';
 import { guardsOfService } from '../balancers/rule-bypasses.js';
 import type { SpecContent } from '../blueprint/blueprint-set.js';
 import { isBalancer } from '../blueprint/kind.js';
-import { admittedCallers } from '../compiler/reachability.js';
+import { admittedCallers } from '../firewall/check-firewall.js';
 import { type NodePlace, runsOn } from '../manifest/resolve-params.js';
 import { isExposed } from '../ports/inbound-ports.js';
 import { SpecPorts } from '../ports/spec-ports.js';
@@ -97,11 +97,8 @@ function callerBypasses(
 ): string[] {
   return Object.keys(content.spec.services).flatMap((service) => {
     const callers = admittedCallers(service, content).filter((caller) => caller !== service);
-    const hosts = new Set(
-      callers.flatMap((caller) => nodesOf(content, caller, nodes).map(({ name }) => name)),
-    );
-    const [guard] = hosts.size === 0 ? [] : guardsOfService(service, balancersOf(content, nodes));
+    const [guard] = callers.length === 0 ? [] : guardsOfService(service, balancersOf(content, nodes));
     if (!guard || ![service, guard.balancer, ...callers].some((name) => changed.has(name))) return [];
-    return `${service} admits the hosts of ${listed(callers, 5)}, so every program on ${listed([...hosts], 5)} reaches it without ${guard.text}. Don't let a caller pass on outside requests unchecked, or let ${service} check them itself`;
+    return `${service} admits ${listed(callers, 5)} without ${guard.text}. Don't let a caller pass on outside requests unchecked, or let ${service} check them itself`;
   });
 }

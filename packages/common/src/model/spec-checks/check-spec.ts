@@ -13,7 +13,7 @@ import type { BlueprintSet } from '../blueprint/blueprint-set.js';
 import { kindOf } from '../blueprint/kind.js';
 import { schemaAt } from '../blueprint/schema-places.js';
 import { type CertificateContext, certificateFindings } from '../certificates/check-certificates.js';
-import { reachabilityMistakes } from '../compiler/reachability.js';
+import { firewallMistakes } from '../firewall/check-firewall.js';
 import {
   type NodePlace,
   type ParamLayer,
@@ -166,9 +166,8 @@ export function checkSpec(
   for (const { path, message } of signingKeyFindings(spec, blueprints, hasController)) report(path, message);
   for (const { path, message } of loginMistakes(spec, blueprints, hasController))
     report(path, `${formatPath(path)}: ${message}`);
-  for (const { service, key, message } of reachabilityMistakes(
-    spec,
-    blueprints,
+  for (const { service, key, message } of firewallMistakes(
+    { spec, blueprints },
     present.withoutFirewall ?? [],
   ))
     report(['services', service, key], `services.${service}.${key}: ${message}`);

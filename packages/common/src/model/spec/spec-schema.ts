@@ -37,6 +37,37 @@ const nodes: JsonSchema = {
   },
 };
 
+const port: JsonSchema = { type: 'integer', minimum: 1, maximum: 65_535 };
+const clients: JsonSchema = { type: 'array', items: { type: 'string', minLength: 1 }, uniqueItems: true };
+
+const reachableFrom: JsonSchema = {
+  type: ['string', 'array'],
+  expected: 'all, balancers, callers, balancers-and-callers, or a list with services and networks',
+  if: { type: 'string' },
+  // biome-ignore lint/suspicious/noThenProperty: `then` is a keyword of JSON Schema
+  then: { type: 'string', enum: ['all', 'balancers', 'callers', 'balancers-and-callers'] },
+  // biome-ignore lint/suspicious/noThenProperty: `then` is a keyword of JSON Schema
+  else: { if: { type: 'array' }, then: clients },
+};
+
+const publicPort: JsonSchema = {
+  type: ['integer', 'object'],
+  expected: 'a port, or a mapping {port: 9000, from: [10.0.0.0/24]}',
+  if: { type: 'integer' },
+  // biome-ignore lint/suspicious/noThenProperty: `then` is a keyword of JSON Schema
+  then: port,
+  else: {
+    if: { type: 'object' },
+    // biome-ignore lint/suspicious/noThenProperty: `then` is a keyword of JSON Schema
+    then: {
+      type: 'object',
+      properties: { port, from: { ...clients, minItems: 1 } },
+      required: ['port', 'from'],
+      additionalProperties: false,
+    },
+  },
+};
+
 const serviceName: JsonSchema = {
   type: 'string',
   pattern: '^[a-z][a-z0-9-]{0,62}$',
@@ -100,12 +131,8 @@ const service: JsonSchema = {
     count: { type: 'integer', minimum: 0, maximum: 10_000 },
     placement,
     needs: { type: 'array', items: serviceName, uniqueItems: true },
-    reachableFrom: { type: 'string', enum: ['all', 'balancers', 'callers', 'balancers-and-callers'] },
-    publicPorts: {
-      type: 'array',
-      items: { type: 'integer', minimum: 1, maximum: 65_535 },
-      uniqueItems: true,
-    },
+    reachableFrom,
+    publicPorts: { type: 'array', items: publicPort, uniqueItems: true },
     drift: { type: 'string', enum: ['report', 'repair'] },
     restartAfterUpdates: { type: 'string', enum: ['safe', 'always', 'never'] },
     rollout: serviceRolloutSchema,

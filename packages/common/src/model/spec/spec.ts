@@ -71,10 +71,10 @@ export interface ServiceSpec {
   readonly drift?: DriftPolicy;
   /** Default: as in `rollout`. */
   readonly restartAfterUpdates?: RestartAfterUpdates;
-  /** Its nodes refuse connections to its port from all hosts except those of these services. Default `all`. */
-  readonly reachableFrom?: 'all' | 'balancers' | 'callers' | 'balancers-and-callers';
-  /** Of its ports, hosts outside the cluster can only reach these. Default: all. */
-  readonly publicPorts?: readonly number[];
+  /** Who else may connect to it, or who alone: see `firewallSettings`. Default: the services that the spec connects to it. */
+  readonly reachableFrom?: string | readonly string[];
+  /** Its only public ports, and ports that admit some networks. Default: those for clients, if it is a way in. */
+  readonly publicPorts?: readonly (number | { readonly port: number; readonly from: readonly string[] })[];
   /** Default: all lines go to the controller. */
   readonly logs?: LogPolicy;
   /** Values of the blueprint's parameters on all nodes. */

@@ -8,6 +8,7 @@ const table = {
   openRequests: { response: 'openRequestsResult', timeoutMs: 10_000, anyRelease: true },
   reach: { response: 'reachResult', timeoutMs: 5000 },
   answers: { response: 'answersResult', timeoutMs: 2500, anyRelease: true },
+  visitors: { response: 'visitorsResult', timeoutMs: 2500, bareId: true },
   findPrograms: { response: 'programsResult', timeoutMs: 90_000, bareId: true },
   serviceReport: { response: 'serviceReportResult', capability: 'makesReports' },
   action: { response: 'actionResult', capability: 'runsApplications' },

@@ -35,7 +35,7 @@ export function ApplyDialog({ value, plan, onClose }: ApplyDialogProps): JSX.Ele
   const [isConfirmed, setIsConfirmed] = useState(false);
   const check = useNodeCheck(value.text, plan);
   // The editor starts from the newest revision, so its user has seen the changes of others.
-  const removals = (plan.losses ?? []).filter(({ kind }) => kind === 'removal').map(({ text }) => text);
+  const removals = (plan.losses ?? []).filter(({ kind }) => kind !== 'revert').map(({ text }) => text);
   const lostRules = lostRuleWords(plan.rollout.intended);
   const mustConfirm = problemsOf(check.nodes).length + removals.length + lostRules.length > 0;
   const { strategy, batches } = plan.rollout;

@@ -90,7 +90,7 @@ function Planned({
   const { busy, error, run } = useRequest();
   const check = useNodeCheck(spec, plan, { newSecrets, ...planBase(edited) });
   useEffect(() => void check.run(), []);
-  const removals = (plan.losses ?? []).filter(({ kind }) => kind === 'removal').map(({ text }) => text);
+  const removals = (plan.losses ?? []).filter(({ kind }) => kind !== 'revert').map(({ text }) => text);
   const lostRules = [...lostRuleWords(plan.rollout.intended), ...weakenedRules];
   const mustConfirm = removals.length + lostRules.length > 0 || problemsOf(check.nodes).length > 0;
   const isBlocked = busy || check.done < check.total || (mustConfirm && !confirmed);

@@ -18,6 +18,8 @@ export interface Candidate {
 export interface Removal {
   readonly service: string;
   readonly hasData: boolean;
+  /** It stays, but loses clients, whom this sentence names. */
+  readonly lockout?: string;
 }
 
 /** All that the decision depends on. */
@@ -114,12 +116,16 @@ function approvals(
       : last.changed;
   // At first, a wrong folder or environment could remove everything.
   const names = removals
-    .filter(({ hasData }) => hasData || progress.base === null)
+    .filter(({ hasData, lockout }) => lockout === undefined && (hasData || progress.base === null))
     .filter(({ service }) => approved[service] !== (content.services[service] ?? ''))
     .map(({ service, hasData }) => (hasData ? `${service} (has data)` : service));
   const who = progress.base === null ? 'This first commit' : 'It';
-  const text = `${forcePush ? `${forcePush.text}. ` : ''}${who} removes services from nodes: ${listed(names, 10)}`;
-  if (names.length > 0) found.unshift({ reason: 'removal', text });
+  const texts = [
+    ...(names.length > 0 ? [`${who} removes services from nodes: ${listed(names, 10)}`] : []),
+    ...removals.flatMap(({ lockout }) => lockout?.replace(/\.$/, '') ?? []),
+  ];
+  if (texts.length > 0)
+    found.unshift({ reason: 'removal', text: [forcePush?.text ?? [], texts].flat().join('. ') });
   if (role === 'viewer')
     found.push({ reason: 'review', text: 'The source is a viewer, so each change needs approval' });
   return found;

@@ -12,14 +12,15 @@ export interface RemovalSources {
   readonly nodes: Pick<Nodes, 'places'>;
 }
 
-/** The services that a plan takes from nodes, or replaces with another blueprint under the same name. */
+/** The services that a plan takes from nodes, or replaces with another blueprint under the same name, or closes to their clients. */
 export async function removalsOf(
   plan: Plan,
   { manifests, rollouts, nodes }: RemovalSources,
 ): Promise<Removal[]> {
   const nameOf = (blueprint: string) => blueprint.split('@')[0];
   const replaced = plan.blueprints.filter(({ before, after }) => nameOf(before) !== nameOf(after));
-  const names = new Set([...(plan.losses ?? []), ...replaced].flatMap(({ service }) => service ?? []));
+  const { lockout = [], removal = [] } = Object.groupBy(plan.losses ?? [], ({ kind }) => kind);
+  const names = new Set([...removal, ...replaced].flatMap(({ service }) => service ?? []));
   const withData = new Set<string>();
   const revisions = [rollouts.versions.latest, ...[...names].map((name) => rollouts.versions.goodOf(name))];
   for (const revision of new Set(revisions.filter(Boolean))) {
@@ -35,5 +36,8 @@ export async function removalsOf(
       if (stores) withData.add(name);
     }
   }
-  return [...names].map((service) => ({ service, hasData: withData.has(service) }));
+  return [
+    ...[...names].map((service) => ({ service, hasData: withData.has(service) })),
+    ...lockout.map(({ service = '', text }) => ({ service, hasData: false, lockout: text })),
+  ];
 }

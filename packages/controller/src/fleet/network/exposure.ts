@@ -4,8 +4,6 @@ import {
   linksText,
   type NodeWithAddress,
   type Notice,
-  openPorts,
-  openPortsText,
   plainLinks,
   plainLinksText,
 } from '@shoal/common';
@@ -17,7 +15,7 @@ import { linksWithoutTunnel } from './plain-link-guard.js';
 
 type Content = Pick<RevisionContent, 'spec' | 'blueprints'>;
 
-/** Plain traffic, unless `isCovered` by a tunnel or a VPN, and internal ports that are open. `only`: of these services. */
+/** Plain traffic, unless `isCovered` by a tunnel or a VPN. `only`: of these services. */
 export async function exposureNotices(
   content: Content,
   nodes: readonly NodeWithAddress[],
@@ -28,7 +26,6 @@ export async function exposureNotices(
   const links = isCovered
     ? []
     : plainLinks(content, nodes).filter(({ from, to }) => isMeant(from) || isMeant(to));
-  const open = (await openPorts(content, nodes)).filter(({ service }) => isMeant(service));
   return [
     ...(links.length === 0
       ? []
@@ -39,13 +36,6 @@ export async function exposureNotices(
             text: plainLinksText(links),
           }),
         ]),
-    ...open.map((one) =>
-      createNotice({
-        code: 'ports-open',
-        subject: { kind: 'service', name: one.service },
-        text: openPortsText(one),
-      }),
-    ),
   ];
 }
 

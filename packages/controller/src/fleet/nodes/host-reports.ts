@@ -1,8 +1,10 @@
 import {
   type DiskSpace,
+  type FirewallState,
   type LogShippingWarning,
   logShippingWarnings,
   type NodeReport__Output,
+  readFirewallState,
 } from '@shoal/common';
 
 type HostState = NonNullable<NodeReport__Output['host']>;
@@ -46,6 +48,8 @@ export class HostReports {
     { readonly latest: Received; readonly earlier: Received | undefined }
   >();
 
+  readonly #firewalls = new Map<string, FirewallState>();
+
   /** `monotonic`: a clock in ms that is never set. */
   constructor(monotonic: () => number) {
     this.#monotonic = monotonic;
@@ -56,6 +60,23 @@ export class HostReports {
     const known = this.#reports.get(node);
     const earlier = known !== undefined && at - known.latest.at >= apartMs ? known.latest : known?.earlier;
     this.#reports.set(node, { latest: { state, at }, earlier });
+    if (state.firewallJson === known?.latest.state.firewallJson) return;
+    const firewall = readFirewallState(state.firewallJson ?? '');
+    if (firewall) this.#firewalls.set(node, firewall);
+    else this.#firewalls.delete(node);
+  }
+
+  /** Undefined if the node isn't connected, or has no firewall of Shoal's. */
+  firewall(node: string): FirewallState | undefined {
+    return this.#firewalls.get(node);
+  }
+
+  firewalls(): [node: string, state: FirewallState][] {
+    return [...this.#firewalls];
+  }
+
+  get hasFirewalls(): boolean {
+    return this.#firewalls.size > 0;
   }
 
   /** Undefined if the node isn't connected. */
@@ -70,6 +91,7 @@ export class HostReports {
 
   forget(node: string): void {
     this.#reports.delete(node);
+    this.#firewalls.delete(node);
   }
 
   /** Sorted by name. `now`: the controller's wall clock, ms since the epoch. */

@@ -229,16 +229,18 @@ export class Nodes extends NodeDirectory {
   /** Updates offers and views after a change of targets. */
   async targetsChanged(names: readonly string[]): Promise<void> {
     await this.#eachYielding(names, (name, index) => {
-      const next = () =>
-        names.slice(index + 1, index + nodesPerHead).flatMap((one) => this.entries.get(one) ?? []);
-      this.reconcile(name, next);
+      this.reconcile(name, this.#following(names, index));
       this.#changed(name, ['target']);
     });
   }
 
-  /** Offers manifests to all nodes that need theirs and weren't offered it on their connection. */
-  async repeatOffers(): Promise<void> {
-    await this.#eachYielding([...this.entries.keys()], (name) => this.reconcile(name));
+  /** Offers manifests to those of the nodes that need theirs and weren't offered it on their connection. Default: all. */
+  async repeatOffers(names: readonly string[] = [...this.entries.keys()]): Promise<void> {
+    await this.#eachYielding(names, (name, index) => this.reconcile(name, this.#following(names, index)));
+  }
+
+  #following(names: readonly string[], index: number): NextEntries {
+    return () => names.slice(index + 1, index + nodesPerHead).flatMap((one) => this.entries.get(one) ?? []);
   }
 
   /** Handles the nodes in groups, so that offers can be sent and answers received in between. */

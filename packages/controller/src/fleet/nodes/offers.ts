@@ -56,7 +56,7 @@ export class Offers {
   readonly #documents: OfferedDocuments;
   /** The last manifests offered on each connection. One with services from several revisions can't be compiled again. */
   readonly #offered = new WeakMap<Session, readonly DeltaBase[]>();
-  #supply: (session: Session) => boolean = () => true;
+  readonly #supplies: ((session: Session) => boolean)[] = [];
   #gate: RolloutGate = () => undefined;
   /**
    * Manifests offered since the start, complete or as a delta. `bytes`: size of the signed documents as sent.
@@ -81,7 +81,7 @@ export class Offers {
 
   /** `supply` runs before each decision, and sends what manifests need. While it returns false, offers wait. */
   supplyWith(supply: (session: Session) => boolean): void {
-    this.#supply = supply;
+    this.#supplies.push(supply);
   }
 
   /** Where `gate` has no answer, the gate follows from the spec alone. */
@@ -92,7 +92,8 @@ export class Offers {
   /** Offers the node its target manifest if it needs it. `next`: nodes whose turn follows. Default: none. */
   reconcile(entry: Entry, next: NextEntries = () => []): void {
     const { session, measured, record } = entry;
-    if (session === null || measured === null || !this.#supply(session) || awaitedUpgrade(entry)) return;
+    if (session === null || measured === null) return;
+    if (!this.#supplies.every((supply) => supply(session)) || awaitedUpgrade(entry)) return;
     const { targets, manifests } = this.#deps;
     const [target, desired] = [targets.get(record.name), this.desired(entry)];
     if (target === undefined || desired === undefined || ShoalError.is(desired)) return;

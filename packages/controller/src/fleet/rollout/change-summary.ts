@@ -6,7 +6,6 @@ import {
   ShoalError,
   type Spec,
   serviceHash,
-  withAdmissionOrder,
 } from '@shoal/common';
 import type { CompiledManifest } from '../../records/manifests/compiler.js';
 import type { Manifests, NodePlace } from '../../records/manifests/manifests.js';
@@ -78,9 +77,7 @@ export function summarizeChange(options: {
   const own = Object.fromEntries(
     Object.entries(servicesAt(revision)).filter(([name]) => services.includes(name)),
   );
-  const next = manifests.prepared(revision);
-  const ordered = next ? withAdmissionOrder(manifests.prepared(from), next, places) : servicesAt(revision);
-  const ranks = changeRanks(servicesAt(from), ordered, places, touched);
+  const ranks = changeRanks(servicesAt(from), servicesAt(revision), places, touched);
   return {
     key,
     ranks: holdersFirst(ranks, manifests.dormant(from), servicesAt(revision), places),

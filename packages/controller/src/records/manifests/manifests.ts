@@ -19,7 +19,6 @@ import {
   sharedHead,
   signDocument,
   signPayload,
-  withBackendsFirst,
   withImplied,
   withImpliedNeeds,
   withPlacement,
@@ -60,7 +59,7 @@ export function withDecisions(
 ): RevisionContent {
   const { spec: written, blueprints } = content;
   const complete = withImplied(withPlacement(written, placement), blueprints);
-  const spec = withImpliedNeeds(withBackendsFirst(complete, blueprints), blueprints);
+  const spec = withImpliedNeeds(complete, blueprints);
   return {
     ...content,
     ...(spec !== written && { spec, written }),

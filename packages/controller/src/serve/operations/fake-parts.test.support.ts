@@ -78,6 +78,7 @@ function fakeCluster(
   | 'readmissions'
   | 'nodeNames'
   | 'network'
+  | 'firewallReports'
   | 'membership'
 > {
   return {
@@ -163,6 +164,7 @@ function fakeCluster(
         ...{ obstacles: [], exposure: [], nodes: [] },
       }),
     },
+    firewallReports: { view: async () => ({ services: [], problems: [] }), close: async () => [] },
     nodeNames: {
       rename: async (_, name) => ({ name, revision: 2, warnings: [] }),
       readdress: async (name, address) => ({ name, address, previous: node.address }),

@@ -23,6 +23,7 @@ export const serviceComments: Readonly<Record<string, string>> = {
   Logs: 'The logs of services and agents.',
   Maintenance: 'The upgrade or system update in progress.',
   Members: 'The members of the gossip, as the controller sees them.',
+  Firewalls: 'Who may connect to each service.',
   Networks: 'How the services on different nodes reach each other.',
   Nodes: 'The hosts of the cluster.',
   Packages: "Shoal's own packages, for installations and upgrades.",

@@ -102,6 +102,8 @@ export const commonReasons = {
   'blueprint-invalid': 'invalid_input',
   /** The blueprint has too many files or bytes. */
   'blueprint-too-large': 'invalid_input',
+  /** Only a standalone host closes its ports itself. In a cluster, run the command without `--local`. */
+  'firewall-not-local': 'failed_precondition',
   /** The ban's network is invalid or too large, or its duration is too long. */
   'ban-invalid': 'invalid_input',
   /** The ban would cover a node, a proxy, or an address on an allow list. */

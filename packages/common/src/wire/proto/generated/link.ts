@@ -134,6 +134,7 @@ import type { UnansweredRequests as _shoal_v1_UnansweredRequests, UnansweredRequ
 import type { Updates as _shoal_v1_Updates, Updates__Output as _shoal_v1_Updates__Output } from './shoal/v1/Updates.js';
 import type { UploadPart as _shoal_v1_UploadPart, UploadPart__Output as _shoal_v1_UploadPart__Output } from './shoal/v1/UploadPart.js';
 import type { UploadRequest as _shoal_v1_UploadRequest, UploadRequest__Output as _shoal_v1_UploadRequest__Output } from './shoal/v1/UploadRequest.js';
+import type { VisitorsResult as _shoal_v1_VisitorsResult, VisitorsResult__Output as _shoal_v1_VisitorsResult__Output } from './shoal/v1/VisitorsResult.js';
 import type { Welcome as _shoal_v1_Welcome, Welcome__Output as _shoal_v1_Welcome__Output } from './shoal/v1/Welcome.js';
 
 type SubtypeConstructor<Constructor extends new (...args: any) => any, Subtype> = {
@@ -288,6 +289,7 @@ export interface ProtoGrpcType {
       Updates: MessageTypeDefinition<_shoal_v1_Updates, _shoal_v1_Updates__Output>
       UploadPart: MessageTypeDefinition<_shoal_v1_UploadPart, _shoal_v1_UploadPart__Output>
       UploadRequest: MessageTypeDefinition<_shoal_v1_UploadRequest, _shoal_v1_UploadRequest__Output>
+      VisitorsResult: MessageTypeDefinition<_shoal_v1_VisitorsResult, _shoal_v1_VisitorsResult__Output>
       Welcome: MessageTypeDefinition<_shoal_v1_Welcome, _shoal_v1_Welcome__Output>
     }
   }

@@ -2582,6 +2582,82 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
     ],
     additionalProperties: false,
   },
+  Firewall: {
+    description: 'The rules that follow from the spec.',
+    type: 'object',
+    properties: {
+      services: { type: 'array', items: { $ref: '#/components/schemas/ServiceFirewall' } },
+      problems: {
+        type: 'array',
+        items: { type: 'string' },
+        description: "Why the rules aren't in force on some nodes, for people.",
+      },
+    },
+    required: ['services', 'problems'],
+    additionalProperties: false,
+  },
+  ServiceFirewall: {
+    description: 'Who may connect to one service, and who else has tried.',
+    type: 'object',
+    properties: {
+      service: { type: 'string' },
+      state: {
+        type: 'string',
+        enum: ['public', 'closed', 'recording'],
+        description: '`recording`: it was running before it had rules, so they refuse nobody yet.',
+      },
+      publicPorts: { type: 'array', items: { type: 'integer' }, description: 'Anyone may connect to these.' },
+      closedPorts: { type: 'array', items: { type: 'integer' } },
+      admits: {
+        type: 'array',
+        items: { type: 'string' },
+        description: 'The other services and the networks that may connect to closed ports.',
+      },
+      closesInMs: {
+        anyOf: [{ type: 'integer' }, { type: 'null' }],
+        description:
+          "While it records: how long that still takes, ms. Null: some of its nodes aren't recording.",
+      },
+      scans: {
+        type: 'integer',
+        description:
+          'Refused connections from the internet since the agents started. An address counts once in each half minute.',
+      },
+      visitors: {
+        type: 'array',
+        items: { $ref: '#/components/schemas/Visitor' },
+        description: 'The newest first.',
+      },
+    },
+    required: ['service', 'state', 'publicPorts', 'closedPorts', 'admits', 'closesInMs', 'scans', 'visitors'],
+    additionalProperties: false,
+  },
+  Visitor: {
+    description:
+      "A client that the spec doesn't connect to a service, and that has used one of its ports or tried to.",
+    type: 'object',
+    properties: {
+      client: { type: 'string', description: 'For people: `shop on web-1`, `10.0.0.7`.' },
+      caller: { type: 'string', description: 'The service that it was. Empty: only its host is known.' },
+      node: { type: 'string', description: 'The node that it came from. Empty: a host outside the cluster.' },
+      isInternet: { type: 'boolean', description: "It has a public address, and isn't a node." },
+      port: { type: 'string', description: 'For people: `port 5432`, `a local proxy`.' },
+      outcome: {
+        type: 'string',
+        enum: ['refused', 'recorded'],
+        description: '`recorded`: it will be refused once the port closes.',
+      },
+      lastAt: {
+        type: 'integer',
+        description: 'Milliseconds since the epoch.',
+        format: 'epoch-ms',
+        minimum: 0,
+      },
+      remedy: { type: 'string', description: 'The line that would admit it, and where to write it.' },
+    },
+    required: ['client', 'caller', 'node', 'isInternet', 'port', 'outcome', 'lastAt', 'remedy'],
+    additionalProperties: false,
+  },
   ChangedGossipKeys: {
     description: 'The gossip keys after a change of one of them.',
     type: 'object',
@@ -2843,6 +2919,11 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
         type: 'array',
         items: { $ref: '#/components/schemas/Loss' },
         description: 'Absent if there are none.',
+      },
+      ports: {
+        type: 'array',
+        items: { type: 'string' },
+        description: 'Sentences about the ports that become public, or closed. Absent: none.',
       },
       warnings: { type: 'array', items: { type: 'string' } },
     },
@@ -3148,11 +3229,12 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
     properties: {
       kind: {
         type: 'string',
-        enum: ['removal', 'revert'],
-        description: '`removal`: a service stops on nodes. `revert`: a change by someone else is undone.',
+        enum: ['removal', 'revert', 'lockout'],
+        description:
+          '`removal`: a service stops on nodes. `revert`: a change by someone else is undone. `lockout`: a port closes that has clients.',
       },
       text: { type: 'string' },
-      service: { type: 'string', description: 'Of a removal.' },
+      service: { type: 'string', description: 'Of a removal or a lockout.' },
     },
     required: ['kind', 'text'],
     additionalProperties: false,
@@ -7390,6 +7472,43 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
       description: 'The input of an operation that needs none.',
     },
     output: { $ref: '#/components/schemas/Network' },
+  },
+  'firewall.get': {
+    input: {
+      type: 'object',
+      properties: {
+        service: { type: 'string', description: 'Only this one. Default: all.' },
+        fresh: {
+          type: 'boolean',
+          description:
+            'Ask the nodes for their newest visitors first. Default: those that they report every 30 seconds.',
+        },
+      },
+      additionalProperties: false,
+    },
+    output: { $ref: '#/components/schemas/Firewall' },
+  },
+  'firewall.close': {
+    input: {
+      type: 'object',
+      properties: {
+        services: {
+          type: 'array',
+          items: { type: 'string' },
+          description:
+            'The services that should stop recording, and refuse undeclared clients. Default: all.',
+        },
+      },
+      additionalProperties: false,
+    },
+    output: {
+      type: 'object',
+      properties: {
+        closed: { type: 'array', items: { type: 'string' }, description: 'Those that were recording.' },
+      },
+      required: ['closed'],
+      additionalProperties: false,
+    },
   },
   'gossip-key.list': {
     input: {

@@ -20,6 +20,7 @@ import type { PoolResult as _shoal_v1_PoolResult, PoolResult__Output as _shoal_v
 import type { OpenRequestsResult as _shoal_v1_OpenRequestsResult, OpenRequestsResult__Output as _shoal_v1_OpenRequestsResult__Output } from '../../shoal/v1/OpenRequestsResult.js';
 import type { FindDataResult as _shoal_v1_FindDataResult, FindDataResult__Output as _shoal_v1_FindDataResult__Output } from '../../shoal/v1/FindDataResult.js';
 import type { ReachResult as _shoal_v1_ReachResult, ReachResult__Output as _shoal_v1_ReachResult__Output } from '../../shoal/v1/ReachResult.js';
+import type { VisitorsResult as _shoal_v1_VisitorsResult, VisitorsResult__Output as _shoal_v1_VisitorsResult__Output } from '../../shoal/v1/VisitorsResult.js';
 import type { Long } from '@grpc/proto-loader';
 
 export interface AgentMessage {
@@ -102,6 +103,7 @@ export interface AgentMessage {
    * The answer to `ControllerMessage.reach`.
    */
   'reachResult'?: (_shoal_v1_ReachResult | null);
+  'visitorsResult'?: (_shoal_v1_VisitorsResult | null);
   '_probeResult'?: "probeResult";
   '_programsResult'?: "programsResult";
   '_serviceReportResult'?: "serviceReportResult";
@@ -114,6 +116,7 @@ export interface AgentMessage {
   '_openRequestsResult'?: "openRequestsResult";
   '_reachResult'?: "reachResult";
   '_addressResult'?: "addressResult";
+  '_visitorsResult'?: "visitorsResult";
 }
 
 export interface AgentMessage__Output {
@@ -196,6 +199,7 @@ export interface AgentMessage__Output {
    * The answer to `ControllerMessage.reach`.
    */
   'reachResult'?: (_shoal_v1_ReachResult__Output | null);
+  'visitorsResult'?: (_shoal_v1_VisitorsResult__Output | null);
   '_probeResult'?: "probeResult";
   '_programsResult'?: "programsResult";
   '_serviceReportResult'?: "serviceReportResult";
@@ -208,4 +212,5 @@ export interface AgentMessage__Output {
   '_openRequestsResult'?: "openRequestsResult";
   '_reachResult'?: "reachResult";
   '_addressResult'?: "addressResult";
+  '_visitorsResult'?: "visitorsResult";
 }

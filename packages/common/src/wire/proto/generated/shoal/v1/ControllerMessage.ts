@@ -127,6 +127,15 @@ export interface ControllerMessage {
   'openRequests'?: (_shoal_v1_OpenRequestsRequest | null);
   'findData'?: (_shoal_v1_FindDataRequest | null);
   'reach'?: (_shoal_v1_ReachRequest | null);
+  /**
+   * The node's part of the `FirewallPolicy` (packages/common) as JSON. Sent if the digest in `HostState.firewall_json` is
+   * outdated, and before the offer that needs it. The node keeps it on disk.
+   */
+  'firewallPolicy'?: (string);
+  /**
+   * Collect who has connected to the services. The value is the id of the request.
+   */
+  'visitors'?: (string);
   '_probe'?: "probe";
   '_findPrograms'?: "findPrograms";
   '_serviceReport'?: "serviceReport";
@@ -144,6 +153,8 @@ export interface ControllerMessage {
   '_hostNames'?: "hostNames";
   '_nodeList'?: "nodeList";
   '_supply'?: "supply";
+  '_firewallPolicy'?: "firewallPolicy";
+  '_visitors'?: "visitors";
 }
 
 export interface ControllerMessage__Output {
@@ -245,6 +256,15 @@ export interface ControllerMessage__Output {
   'openRequests'?: (_shoal_v1_OpenRequestsRequest__Output | null);
   'findData'?: (_shoal_v1_FindDataRequest__Output | null);
   'reach'?: (_shoal_v1_ReachRequest__Output | null);
+  /**
+   * The node's part of the `FirewallPolicy` (packages/common) as JSON. Sent if the digest in `HostState.firewall_json` is
+   * outdated, and before the offer that needs it. The node keeps it on disk.
+   */
+  'firewallPolicy'?: (string);
+  /**
+   * Collect who has connected to the services. The value is the id of the request.
+   */
+  'visitors'?: (string);
   '_probe'?: "probe";
   '_findPrograms'?: "findPrograms";
   '_serviceReport'?: "serviceReport";
@@ -262,4 +282,6 @@ export interface ControllerMessage__Output {
   '_hostNames'?: "hostNames";
   '_nodeList'?: "nodeList";
   '_supply'?: "supply";
+  '_firewallPolicy'?: "firewallPolicy";
+  '_visitors'?: "visitors";
 }

@@ -46,12 +46,17 @@ export interface HostState {
    */
   'hungMounts'?: (string)[];
   'network'?: (_shoal_v1_NetworkState | null);
+  /**
+   * A `FirewallState` (packages/common) as JSON. Absent: the agent may not change its host's firewall.
+   */
+  'firewallJson'?: (string);
   '_naming'?: "naming";
   '_nodeList'?: "nodeList";
   '_gossipAddress'?: "gossipAddress";
   '_readOnly'?: "readOnly";
   '_logs'?: "logs";
   '_network'?: "network";
+  '_firewallJson'?: "firewallJson";
 }
 
 /**
@@ -95,10 +100,15 @@ export interface HostState__Output {
    */
   'hungMounts': (string)[];
   'network'?: (_shoal_v1_NetworkState__Output | null);
+  /**
+   * A `FirewallState` (packages/common) as JSON. Absent: the agent may not change its host's firewall.
+   */
+  'firewallJson'?: (string);
   '_naming'?: "naming";
   '_nodeList'?: "nodeList";
   '_gossipAddress'?: "gossipAddress";
   '_readOnly'?: "readOnly";
   '_logs'?: "logs";
   '_network'?: "network";
+  '_firewallJson'?: "firewallJson";
 }

@@ -1,0 +1,105 @@
+import {
+  admittingLine,
+  compilePolicy,
+  type Exposures,
+  isPublicAddress,
+  type Logger,
+  listed,
+  mayClose,
+  type NodeWithAddress,
+  runningExposures,
+  SerialQueue,
+  type SpecContent,
+  sha256,
+  versionsIn,
+  visitedPort,
+  visitorName,
+  withClosed,
+} from '@shoal/common';
+import type { NodeFirewall } from '../../upkeep/firewall/node-firewall.js';
+
+export interface LocalFirewallDeps {
+  readonly firewall: Pick<NodeFirewall, 'receive' | 'state' | 'exposures' | 'policy'>;
+  readonly node: () => NodeWithAddress;
+  /** The names of the services in force. */
+  readonly running: () => readonly string[];
+  readonly logger: Logger;
+}
+
+/** A refusal is a problem for this long, ms. */
+const refusalMs = 3_600_000;
+
+/** Does for a standalone host what the controller does for its nodes: makes the policy, and closes what has recorded nobody. */
+export class LocalFirewall {
+  readonly #deps: LocalFirewallDeps;
+  readonly #queue = new SerialQueue();
+  #content: SpecContent | undefined;
+
+  constructor(deps: LocalFirewallDeps) {
+    this.#deps = deps;
+  }
+
+  /** Resolves when the rules for this spec are in force. */
+  follow(content: SpecContent): Promise<void> {
+    this.#content = content;
+    return this.#send((known) => known);
+  }
+
+  /** Ends the recording of these services. Default: of all. Returns those that were recording. */
+  async close(services?: readonly string[]): Promise<string[]> {
+    const names = Object.keys(this.#deps.firewall.state().recording).filter(
+      (name) => services?.includes(name) ?? true,
+    );
+    await this.#send((known) => withClosed(known, names));
+    return names;
+  }
+
+  /** Call it when the firewall's state has changed. */
+  review(): void {
+    const state = this.#deps.firewall.state();
+    const quiet = Object.keys(state.recording).filter((name) => mayClose(name, [state]));
+    if (quiet.length > 0)
+      this.close(quiet).catch((err: unknown) => this.#deps.logger.warn({ err }, 'ports not closed'));
+  }
+
+  /** For the agent's status. */
+  problems(now: number): string[] {
+    const { firewall } = this.#deps;
+    const { visitors, recording } = firewall.state();
+    return firewall.policy.services.flatMap((access) => {
+      const own = visitors.filter(({ service }) => service === access.name);
+      const describe = (some: typeof own): string =>
+        listed(
+          some.map(
+            (one) =>
+              `${visitorName(one, undefined)} at ${visitedPort(one)} (${admittingLine(one, access, undefined)})`,
+          ),
+          5,
+          '; ',
+        );
+      const recorded = own.filter(({ outcome }) => outcome === 'recorded');
+      const refused = own.filter(
+        (one) => one.outcome === 'refused' && now - one.lastAt < refusalMs && !isPublicAddress(one.address),
+      );
+      const close = `To refuse them now: shoal firewall close ${access.name} --local`;
+      return [
+        ...(recorded.length > 0 && Object.hasOwn(recording, access.name)
+          ? [
+              `${access.name} stays open, because the spec doesn't declare these clients: ${describe(recorded)}. ${close}`,
+            ]
+          : []),
+        ...(refused.length > 0 ? [`${access.name} has refused ${describe(refused)}`] : []),
+      ];
+    });
+  }
+
+  #send(change: (known: Exposures) => Exposures): Promise<void> {
+    return this.#queue.run(async () => {
+      const { firewall, node, running } = this.#deps;
+      if (this.#content === undefined) return;
+      const known = change(firewall.exposures ?? runningExposures(running()));
+      const { policy, exposures } = await compilePolicy(versionsIn(this.#content), known, [node()]);
+      await firewall.receive(policy, sha256(JSON.stringify(policy)), exposures);
+    });
+  }
+}
