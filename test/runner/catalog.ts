@@ -60,6 +60,15 @@ export function compiledPath(source: string): string {
 export const groups: ReadonlyMap<string, readonly string[]> = new Map([
   ['retire', ['test/lab/subjects/upgrade/upgrade-', 'test/integration/released', 'base/text/text.']],
   [
+    'closed',
+    [
+      'subjects/firewall/',
+      'upgrade/upgrade-open-ports.',
+      'calls/backend-ports.',
+      'containers/containers-ports.',
+    ],
+  ],
+  [
     'model',
     [
       ...['subjects/teams/', 'subjects/engine/', 'converge/drift.', 'changes/service-releases.'],

@@ -137,7 +137,7 @@ export const subjects: readonly Subject[] = [
   // The cluster
   subject(
     [
-      agent('upkeep/network/ create-network. converge/render/firewall.'),
+      agent('upkeep/network/ create-network. host/nftables.'),
       controller('fleet/network/'),
       cli('commands/fleet/network.'),
       docs('guides/two-providers.md'),
@@ -417,22 +417,26 @@ export const subjects: readonly Subject[] = [
   ),
   subject(
     [
-      agent('converge/render/firewall. converge/attempt/retire-units. converge/commands/'),
-      common('model/compiler/reachability. model/adapters/ model/balancers/ model/routing/ api/recipes/'),
+      agent('converge/attempt/retire-units. converge/commands/'),
+      common('model/adapters/ model/balancers/ model/routing/ api/recipes/'),
       blueprints('haproxy/'),
     ],
     [lab('calls/backend-ports. containers/containers-ports.'), ['test/browser/editor-tabs.']],
+  ),
+  subject(
+    [
+      agent('upkeep/firewall/ create-firewall. converge/model/occupant.'),
+      common('model/firewall/'),
+      controller('fleet/firewall/'),
+    ],
+    [lab('firewall/ upgrade/upgrade-open-ports. calls/backend-ports. containers/containers-ports.')],
   ),
   subject(
     [agent('converge/model/listening-ports. converge/release/'), common('model/template/member-ports.')],
     [lab('calls/backend-ports.')],
   ),
   subject(
-    [
-      agent('converge/render/firewall. converge/proxy/'),
-      common('model/compiler/reachability. model/compiler/admissions. model/references/'),
-      blueprints('krakend/'),
-    ],
+    [agent('converge/proxy/'), common('model/references/'), blueprints('krakend/')],
     [lab('calls/calls-gateway.')],
   ),
   subject(

@@ -39,15 +39,17 @@ async function fromRecipe(recipe: Recipe, facts: Record<string, string> = {}) {
   return call(admin, 'spec.edit', { edits: recipe.add(answers, around).edits });
 }
 
-t.test('recipes plan without a warning, have no fallback, and close the port where hosts can', async (t) => {
-  for (const recipe of recipes) {
-    const { spec, content } = await fromRecipe(recipe, { firewall: 'nftables' });
-    t.strictSame(await warningsOf(spec), [], recipe.id);
-    t.equal(content.services['shop-lb']?.params?.['service'], undefined);
-    t.equal(content.services['shop']?.reachableFrom, 'balancers');
-    t.equal((await fromRecipe(recipe)).content.services['shop']?.reachableFrom, undefined);
-  }
-});
+t.test(
+  'recipes plan without a warning, have no fallback, and need no setting to close the port',
+  async (t) => {
+    for (const recipe of recipes) {
+      const { spec, content } = await fromRecipe(recipe, { firewall: 'nftables' });
+      t.strictSame(await warningsOf(spec), [], recipe.id);
+      t.equal(content.services['shop-lb']?.params?.['service'], undefined);
+      t.notMatch(spec, /reachableFrom|publicPorts/);
+    }
+  },
+);
 
 t.test("the gateway's recipe calls a chosen service, which then admits it", async (t) => {
   const users = { blueprint: 'nginx', nodes: ['a', 'b'], reachableFrom: 'balancers' } as const;

@@ -9,7 +9,7 @@ import type { Host } from '../../machine/host.js';
 // services that change their ports.
 
 t.setTimeout(1_500_000);
-const cluster = await createCluster({ nodes: ['web', 'lb1', 'lb2'] });
+const cluster = await createCluster({ nodes: ['web', 'lb1', 'lb2'], isStranger: true });
 const { lab, controller } = cluster;
 t.teardown(async () => {
   if (!t.passing()) t.comment(await cluster.journals());
@@ -55,12 +55,12 @@ t.test("a recipe's password holds at every address", { bail: true }, async (t) =
   t.equal(await byName('/admin/', '-u', 'ops:only-for-this-test'), '200');
   for (const scheme of ['http', 'https'])
     t.equal(await statusAt(controller, `${scheme}://${lb1.address}/admin/`), '404');
+  t.same((await cluster.ask<StatusView>('status')).warnings, []);
   t.same(
     await Promise.all([controller, lb2, lb1, web].map(backendFrom)),
     ['000', '000', '200', '200'],
     "the backend's own port",
   );
-  t.same((await cluster.ask<StatusView>('status')).warnings, []);
 });
 
 t.test('the rules outlast a reboot without the controller, and a restart of nftables', async (t) => {
@@ -78,13 +78,11 @@ t.test('the rules outlast a reboot without the controller, and a restart of nfta
     t.equal(await backendFrom(lb2), '000', `after a ${verb}`);
   }
   await web.exec('nft flush ruleset');
-  t.equal(await backendFrom(lb2), '200');
+  await until('the agent to restore deleted rules', async () => (await backendFrom(lb2)) === '000');
   await until(
     'all nodes',
     async () => (await cluster.ask<StatusView>('status')).nodes['offline'] === undefined,
   );
-  await cluster.shoal(['drift', 'repair', 'web'], { timeoutMs: 120_000 });
-  t.equal(await backendFrom(lb2), '000', 'a repair restores deleted rules');
 });
 
 t.test(
@@ -111,11 +109,11 @@ t.test(
   },
 );
 
-t.test('the port opens without the setting, and stays so if a change with it fails', async (t) => {
-  delete site.reachableFrom;
+t.test('the port opens by a line, and stays open if the change that removes the line fails', async (t) => {
+  site.reachableFrom = 'all';
   await apply();
   t.equal(await backendFrom(controller), '200');
-  const broken = { ...site, reachableFrom: 'balancers', params: { ...site.params, root: '/srv/missing' } };
+  const broken = { ...site, reachableFrom: undefined, params: { ...site.params, root: '/srv/missing' } };
   const failing = { ...spec, services: { ...spec.services, site: broken } };
   t.equal((await cluster.apply(JSON.stringify(failing), 'a test', { check: false })).code, 7);
   t.equal(await backendFrom(controller), '200', 'the port is open, and has the former root');

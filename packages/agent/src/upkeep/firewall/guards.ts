@@ -26,8 +26,8 @@ export interface Guard extends NamedPort {
   readonly isOwn: boolean;
   /** Where it listens. `any`: on all addresses of this host. */
   readonly addresses: readonly string[] | 'any';
-  /** Other hosts must use `Addresses.own`, because only there do they keep their other services out. */
-  readonly isPinned: boolean;
+  /** See `ServiceAccess.foreign`. */
+  readonly foreign: readonly string[];
   /** Undefined: it is public. */
   readonly rule: PortRule | undefined;
 }
@@ -39,7 +39,7 @@ function ownGuards(
   access: ServiceAccess,
   { own }: Addresses,
 ): Guard[] {
-  const place = { service, isOwn: true, isPinned: !access.isFloating };
+  const place = { service, isOwn: true, foreign: access.foreign };
   const addressesOf = ({ address }: ListeningPort) =>
     isWildcard(address) ? ('any' as const) : own.includes(address) ? own : [address];
   const tolerates = access.recording ? 'neighbors' : 'nobody';
@@ -67,7 +67,7 @@ function remoteGuards(access: ServiceAccess, { own, hostsOf }: Addresses): Guard
   const addresses = hostsOf(access.name).filter((host) => !own.includes(host));
   return access.ports.flatMap((port) => {
     const rule = portRule(access, port);
-    const guard = { ...port, service: access.name, isOwn: false, addresses, isPinned: false, rule };
+    const guard = { ...port, service: access.name, isOwn: false, addresses, foreign: [], rule };
     return rule === undefined || addresses.length === 0 ? [] : guard;
   });
 }

@@ -31,7 +31,7 @@ const braces = (values: Iterable<string | number>): string => `{ ${[...new Set(v
 const isOpening = 'tcp flags & (syn | ack) == syn';
 
 /** Matches for one end of a packet. Empty if none of the addresses has this family. */
-function among({ ip, has }: Family, end: 'saddr' | 'daddr', addresses: readonly string[]): string[] {
+function among({ ip, has }: Family, end: 'saddr' | 'daddr' | 'daddr !=', addresses: readonly string[]): string[] {
   const own = addresses.filter((one) => has(one.replace(/\/\d+$/, '')));
   return own.length === 0 ? [] : [`${ip} ${end} ${braces(own)}`];
 }
@@ -56,12 +56,12 @@ function arriving(groups: readonly Group[], { own, hostsOf, nodes }: Addresses):
   const rules = groups.flatMap((group) =>
     families.flatMap((family) =>
       destinations(group, family, own).map((to) => {
-        const { rule, isPinned } = group;
+        const { rule, foreign } = group;
         if (rule === undefined) return { first: [`${to} goto client`], last: [] };
         const from = (addresses: readonly string[], verdict: string): string[] =>
           among(family, 'saddr', addresses).map((match) => `${to} ${match} ${verdict}`);
-        const pins = isPinned ? among(family, 'daddr', own) : [''];
-        const linked = pins.flatMap((pin) => from(rule.services.flatMap(hostsOf), `${pin} accept`.trim()));
+        const [except] = among(family, 'daddr !=', foreign);
+        const linked = from(rule.services.flatMap(hostsOf), except ? `${except} accept` : 'accept');
         const last = [
           ...(rule.tolerates === 'nodes' ? from(nodes(), 'goto record') : []),
           `${to} goto ${rule.tolerates === 'anyone' ? 'record' : 'stranger'}`,

@@ -32,16 +32,9 @@ t.test('within one private network, a recipe adds nothing', async (t) => {
   t.notMatch(JSON.stringify(spec), /network|publicPorts|preferSite/);
 });
 
-t.test('public addresses get closed ports', async (t) => {
+t.test('public addresses need no setting', async (t) => {
   const { services } = specOf(application, ['a [2001:db8::1]:9896', 'a [2001:db8::2]:9896']);
-  t.same(
-    Object.entries(services).map(([name, { publicPorts }]) => [name, publicPorts]),
-    [
-      ['shop-db', []],
-      ['shop', []],
-      ['shop-lb', undefined],
-    ],
-  );
+  t.notMatch(JSON.stringify(services), /publicPorts|reachableFrom/);
   t.equal(services['shop-lb']?.params?.['preferSite'], undefined);
 });
 

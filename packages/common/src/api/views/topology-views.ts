@@ -1,3 +1,4 @@
+import type { VisitorView } from './firewall-views.js';
 import type { Notice } from '../../base/errors/notice.js';
 import type { Integer, Timestamp } from '../../base/numbers.js';
 import type { RolloutNodeStatus } from './rollout-views.js';
@@ -47,6 +48,8 @@ export interface TopologyVertex {
   readonly instances: readonly TopologyInstance[];
   /** Number of all instances by `rollout`. Absent: none has one. */
   readonly rollout?: Readonly<Record<string, Integer>>;
+  /** Whom its firewall has refused in the last hour, the newest first. Absent: nobody. */
+  readonly refused?: readonly VisitorView[];
 }
 
 /** `from` sends requests to `to`, or needs it. Edges can form cycles. */

@@ -150,7 +150,7 @@ t.test('a spec with quoted numbers gives the same manifest', async (t) => {
 t.test('specs share the entries that a change neither names nor affects', async (t) => {
   const builtin = await loadBlueprints([builtinBlueprintsDir()]);
   const services = {
-    web: { blueprint: 'nginx', nodes: 'all', params: { listenPort: 8080 }, reachableFrom: 'balancers' },
+    web: { blueprint: 'nginx', nodes: 'all', params: { listenPort: 8080 } },
     lb: { blueprint: 'haproxy', nodes: ['n1'], params: { service: 'web' } },
     other: { blueprint: 'nginx', nodes: 'all', params: { listenPort: 81, body: { secret: 'page' } } },
   };
@@ -182,7 +182,7 @@ t.test('specs share the entries that a change neither names nor affects', async 
   t.strictSame(
     compiledAgain({ lb: { ...services.lb, nodes: ['n1', 'n2'] } }),
     ['web', 'lb'],
-    'the firewall follows the load balancer',
+    'nginx trusts the addresses of its load balancers',
   );
   t.strictSame(compiledAgain({ twin: services.other }), ['twin'], 'an equal definition has its own name');
 });

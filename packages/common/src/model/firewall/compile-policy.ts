@@ -37,6 +37,8 @@ interface Version extends LiveVersion {
   readonly settings: FirewallSettings;
   readonly ports: readonly ListeningPort[];
   readonly links: readonly Link[];
+  /** The floating addresses that it holds. */
+  readonly floating: readonly string[];
 }
 
 /** Each service of a spec, as if its rollout had succeeded. */
@@ -60,11 +62,7 @@ export async function compilePolicy(
   const usedBy = (users: readonly Version[]) =>
     new Set(users.flatMap(({ links }) => links.flatMap(({ to, as }) => (as === 'helper' ? [] : to))));
   const [used, usedByGood] = [usedBy(versions), usedBy(versions.filter(({ isGood }) => isGood))];
-  const floating = new Set(
-    versions.flatMap(({ blueprint, links }) =>
-      kindOf(blueprint) === 'floating-address' ? links.map(({ to }) => to) : [],
-    ),
-  );
+  const holders = versions.filter(({ floating }) => floating.length > 0);
   const exposures: Record<string, Exposure> = {};
   const services = [...byName].flatMap(([name, own]): ServiceAccess | [] => {
     const good = own.find(({ isGood }) => isGood);
@@ -75,7 +73,8 @@ export async function compilePolicy(
     exposures[name] = exposure;
     if (kindOf(blueprint) === 'adopted') return [];
     const access = accessOf(name, own, linksTo.get(name) ?? [], exposure);
-    return { ...access, kind: kindOf(blueprint), ...(floating.has(name) && { isFloating: true }) };
+    const others = holders.filter(({ links }) => !links.some(({ to }) => to === name));
+    return { ...access, kind: kindOf(blueprint), foreign: distinct(others.flatMap(({ floating }) => floating)) };
   });
   const selectors = [...byName].map(([name, own]) => [
     name,
@@ -103,14 +102,14 @@ export async function policyKey(live: readonly LiveVersion[]): Promise<string> {
   return JSON.stringify([...keys].map(String).sort());
 }
 
-function signatureOf({ name, content, service, blueprint, settings, ports, links }: Version): string {
+function signatureOf({ name, content, service, blueprint, settings, ports, links, floating }: Version): string {
   const own = [
     kindOf(blueprint),
     blueprint.peers !== undefined,
     mainPort(content.spec, name, content.blueprints),
   ];
   return sha256(
-    JSON.stringify([name, own, service.nodes, settings, ports, links, literalAddresses(service)]),
+    JSON.stringify([name, own, service.nodes, settings, ports, links, floating, literalAddresses(service)]),
   ).slice(0, 16);
 }
 
@@ -122,7 +121,9 @@ async function describe(version: LiveVersion): Promise<Version | []> {
   const service = internService(written);
   const ports = await servicePorts(name, service, blueprint);
   const [settings, links] = [firewallSettings(service), linksFrom(name, content)];
-  return { ...version, service, blueprint, settings, ports, links };
+  const held = kindOf(blueprint) === 'floating-address' && service.params?.['addresses'];
+  const floating = Array.isArray(held) ? held.map(String) : [];
+  return { ...version, service, blueprint, settings, ports, links, floating };
 }
 
 function distinct<T>(values: readonly T[]): T[] {
@@ -134,7 +135,7 @@ function accessOf(
   own: readonly Version[],
   links: readonly Link[],
   { isWayIn, isRecording }: Exposure,
-): Omit<ServiceAccess, 'kind'> {
+): Omit<ServiceAccess, 'kind' | 'foreign'> {
   const settings = own.map((version) => version.settings);
   const admitted = (some: readonly Link[]): string[] =>
     [...new Set([name, ...some.map(({ from }) => from), ...settings.flatMap((one) => one.services)])].sort();

@@ -30,8 +30,11 @@ export interface ServiceAccess {
   /** The ports that others name, so they aren't only for its peers. */
   readonly named: readonly number[];
   readonly networks: readonly AdmittedNetworks[];
-  /** A floating address leads to it, so clients may use another address than that of its node. */
-  readonly isFloating?: true;
+  /**
+   * The floating addresses of other services. An admitted host only keeps its other services away from the addresses of this
+   * one's nodes, so no host is admitted at these.
+   */
+  readonly foreign: readonly string[];
   /** It was running before it had rules, so these only record. `nodes`: `publicPorts` has always refused other hosts. */
   readonly recording?: 'anyone' | 'nodes';
 }

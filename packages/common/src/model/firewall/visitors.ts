@@ -18,7 +18,7 @@ export interface Visitor {
   readonly caller: string;
   /** `recorded`: it will be refused once the port closes. `admitted`: the port is public, or admits its network. */
   readonly outcome: 'refused' | 'recorded' | 'admitted';
-  /** The service admits that node, but the client used another address of the service's host. */
+  /** The service admits that node, but the client used the floating address of another service. */
   readonly isElsewhere?: true;
   readonly lastAt: Timestamp;
 }

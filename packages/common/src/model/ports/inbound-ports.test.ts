@@ -40,8 +40,6 @@ const certificate = 'certificate: { certificate: c }';
 
 t.test("load balancers need an application's port and its surgePort", async (t) => {
   t.strictSame(await inbound(`${shop}, ${edge('n2')}`), [{ 2: '8080 8081' }, { '234?': '8080 8081' }]);
-  const closed = shop.replace('nodes:', 'reachableFrom: balancers, nodes:');
-  t.strictSame(await inbound(`${closed}, ${edge('n2')}`), Array(2).fill({ 2: '8080 8081' }));
 });
 
 t.test(
@@ -59,8 +57,6 @@ t.test("callers need the port that they call, and the second copy's", async (t) 
     `front: { blueprint: nginx, nodes: [n2], params: { upstreams: [{ address: shop, via: proxy${options} }] } }`;
   t.strictSame(await inbound(`${shop}, ${caller('')}`), [{ 2: '8080 8081' }, { '234?': '8080 8081' }]);
   t.strictSame((await inbound(`${shop}, ${caller(', port: 9090')}`))[0], { 2: '9090' });
-  const closed = 'shop: { blueprint: nginx, nodes: [n1], reachableFrom: callers }';
-  t.strictSame(await inbound(`${closed}, ${caller('')}`), Array(2).fill({ 2: '80' }));
 });
 
 t.test("a database's internal ports are only for its own nodes", async (t) => {

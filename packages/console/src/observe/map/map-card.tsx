@@ -9,7 +9,7 @@ import type { Card } from './grouping.js';
 import { InstanceCounts, InstanceList } from './instance-list.js';
 import type { Box, Size } from './layout.js';
 import { addCounts, groupName, healthLooks, kindLooks, rolloutLook, shortRate, total } from './looks.js';
-import { CauseLink, VertexName } from './vertex-parts.js';
+import { CauseLink, refusalText, VertexName } from './vertex-parts.js';
 
 /** As in map.css, in pixels. */
 const heights = { head: 34, line: 18, cause: 26, causeLine: 16 };
@@ -42,7 +42,8 @@ function causeLines({ notice }: TopologyFault): number {
 export function cardSize(card: Card, isCompact: boolean): Size {
   const { detail, lines } = contentOf(card, isCompact);
   const cause = card.fault === undefined ? 0 : heights.cause + causeLines(card.fault) * heights.causeLine;
-  return { width: 188, height: heights.head + (lines + Number(detail !== '')) * heights.line + cause };
+  const more = Number(detail !== '') + Number(card.members.some(({ refused }) => refused));
+  return { width: 188, height: heights.head + (lines + more) * heights.line + cause };
 }
 
 interface MapCardProps {
@@ -66,6 +67,7 @@ export function MapCard({ card, box, isCompact, isChosen, groupPath, onPoint }: 
   const isGroup = members.length > 1;
   const rate = isGroup || first.kind === 'entry' ? 0 : (first.traffic?.perSecond ?? 0);
   const rollout = rolloutLook(members);
+  const refused = members.flatMap((member) => member.refused ?? []);
   const classes = ['map-card', first.kind, fault && 'cause', isGroup && 'stacked', isChosen && 'chosen'];
   return (
     <li
@@ -114,6 +116,11 @@ export function MapCard({ card, box, isCompact, isChosen, groupPath, onPoint }: 
         <InstanceCounts counts={addCounts(members.map(({ counts }) => counts))} />
       ) : (
         <InstanceList vertex={first} lines={lines} />
+      )}
+      {refused.length > 0 && (
+        <div class="map-text map-refusal" title={refused.map(refusalText).join('\n')}>
+          Refused {visibleText([...new Set(refused.map(({ client }) => client))].join(', '))}
+        </div>
       )}
       {fault !== undefined && <CauseLink fault={fault} />}
     </li>

@@ -11,7 +11,7 @@ import { causeRank } from './grouping.js';
 import { InstanceList } from './instance-list.js';
 import { healthLooks, kindLooks, rolloutLook } from './looks.js';
 import { LinkFigures } from './map-link.js';
-import { CauseLink, VertexName } from './vertex-parts.js';
+import { CauseLink, refusalText, VertexName } from './vertex-parts.js';
 
 const firstRows = 10;
 const furtherRows = 50;
@@ -96,6 +96,11 @@ function columnsOf(
             {fault !== undefined && <CauseLink fault={fault} />}
             {rollout !== undefined && <Badge shown={rollout} />}
             <InstanceList vertex={vertex} lines={4} />
+            {vertex.refused?.map(refusalText).map((text) => (
+              <div key={text} class="map-refusal">
+                {text}
+              </div>
+            ))}
           </>
         );
       },

@@ -1,4 +1,4 @@
-import type { TopologyFault, TopologyVertex } from '@shoal/common';
+import type { TopologyFault, TopologyVertex, VisitorView } from '@shoal/common';
 import { logViewPath } from '@shoal/common/log-search';
 import type { JSX } from 'preact';
 import { visibleText } from '../../data/lib/names.js';
@@ -10,6 +10,11 @@ import { Link } from '../../ui/link.js';
 export function VertexName({ vertex: { kind, name } }: { vertex: TopologyVertex }): JSX.Element {
   if (kind === 'entry' || kind === 'external') return <>{visibleText(name)}</>;
   return <Link to={servicePath(name)}>{visibleText(name)}</Link>;
+}
+
+/** Whom a firewall has refused, and the line that would admit them. */
+export function refusalText({ client, port, remedy }: VisitorView): string {
+  return visibleText(`Refused ${client} at ${port}. To admit it: ${remedy}`);
 }
 
 /** What is wrong. It leads to the logs of the cause. */

@@ -9,11 +9,12 @@ import {
   plainText,
   type ServiceFirewallView,
   ShoalError,
+  type VisitorView,
 } from '@shoal/common';
 import type { Nodes } from '../nodes/nodes.js';
 import type { ClusterFirewall } from './cluster-firewall.js';
 import { type FirewallSnapshot, serviceView } from './firewall-view.js';
-import { firewallNotices } from './notices.js';
+import { firewallNotices, recentRefusals } from './notices.js';
 import { servicesAt } from './policy-sender.js';
 
 export interface FirewallReportsDeps {
@@ -77,21 +78,30 @@ export class FirewallReports {
   }
 
   notices(isVisible?: IsVisible): Notice[] {
-    const { firewall, nodes, now } = this.#deps;
-    const { policy } = firewall;
-    const snapshot = { policy, nodes: nodes.addressedPlaces(), states: new Map(nodes.hosts.firewalls()) };
-    const visited = new Set(
-      [...snapshot.states.values()].flatMap(({ visitors }) => visitors.map(({ service }) => service)),
-    );
-    const views = policy.services
-      .filter(({ name, recording }) => recording || visited.has(name))
-      .map((one) => serviceView(one, snapshot));
-    if (isVisible) return firewallNotices(visibleParts(views, isVisible), now());
+    const snapshot = this.#reported();
     const subject = { kind: 'network', name: '' } as const;
-    const failing = this.#problems(snapshot).map((text) =>
-      createNotice({ code: 'firewall-failing', subject, text }),
+    const problems = isVisible ? [] : this.#problems(snapshot).slice(0, 5);
+    return [
+      ...problems.map((text) => createNotice({ code: 'firewall-failing', subject, text })),
+      ...firewallNotices(notableServices(snapshot, isVisible), this.#deps.now()),
+    ];
+  }
+
+  /** Whom each service has refused lately. */
+  refusals(isVisible?: IsVisible): Map<string, VisitorView[]> {
+    const views = notableServices(this.#reported(), isVisible);
+    return new Map(
+      views.map(({ service, visitors }) => [service, recentRefusals(visitors, this.#deps.now())]),
     );
-    return [...failing.slice(0, 5), ...firewallNotices(views, now())];
+  }
+
+  #reported(): FirewallSnapshot {
+    const { firewall, nodes } = this.#deps;
+    return {
+      policy: firewall.policy,
+      nodes: nodes.addressedPlaces(),
+      states: new Map(nodes.hosts.firewalls()),
+    };
   }
 
   #problems({ policy, nodes: places, states }: FirewallSnapshot): string[] {
@@ -107,6 +117,20 @@ export class FirewallReports {
       return `Anyone can connect to ${listed(open, 5)} on ${place.name}, because its agent needs systemd and CAP_NET_ADMIN to close ports. If that is intended, write "reachableFrom: all"`;
     });
   }
+}
+
+/** Those that record, or have visitors. */
+function notableServices(
+  snapshot: FirewallSnapshot,
+  isVisible: IsVisible | undefined,
+): ServiceFirewallView[] {
+  const visited = new Set(
+    [...snapshot.states.values()].flatMap(({ visitors }) => visitors.map(({ service }) => service)),
+  );
+  const views = snapshot.policy.services
+    .filter(({ name, recording }) => recording || visited.has(name))
+    .map((one) => serviceView(one, snapshot));
+  return isVisible ? visibleParts(views, isVisible) : views;
 }
 
 function visibleParts(views: readonly ServiceFirewallView[], isVisible: IsVisible): ServiceFirewallView[] {

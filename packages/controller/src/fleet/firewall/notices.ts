@@ -10,6 +10,13 @@ import {
 /** A refusal is a problem for this long, ms. */
 const refusalMs = 3_600_000;
 
+/** Those that deserve attention. Refusals from the internet are only counted. */
+export function recentRefusals(visitors: readonly VisitorView[], now: number): VisitorView[] {
+  return visitors.filter(
+    ({ outcome, isInternet, lastAt }) => outcome === 'refused' && !isInternet && now - lastAt < refusalMs,
+  );
+}
+
 function clientsText(visitors: readonly VisitorView[]): string {
   const clients = visitors.map(({ client, port }) => `${client} at ${port}`);
   const remedies = [...new Set(visitors.map(({ remedy }) => remedy))];
@@ -31,9 +38,7 @@ function ofService({ service, visitors }: ServiceFirewallView, now: number): Not
     link: null,
   };
   const recorded = visitors.filter(({ outcome }) => outcome === 'recorded');
-  const refused = visitors.filter(
-    ({ outcome, isInternet, lastAt }) => outcome === 'refused' && !isInternet && now - lastAt < refusalMs,
-  );
+  const refused = recentRefusals(visitors, now);
   const notices: Notice[] = [];
   if (recorded.length > 0) {
     const text = `${service} stays open, because it has clients that the spec doesn't declare: ${clientsText(recorded)}`;
@@ -46,7 +51,7 @@ function ofService({ service, visitors }: ServiceFirewallView, now: number): Not
   return notices;
 }
 
-/** Who was refused lately, and which services aren't closed yet. Refusals from the internet are only counted. */
+/** Who was refused lately, and which services aren't closed yet. */
 export function firewallNotices(services: readonly ServiceFirewallView[], now: number): Notice[] {
   const quiet = services.filter(
     ({ closesInMs, visitors }) =>

@@ -200,6 +200,10 @@ export class FakeAgent {
     if (message.probe) this.send({ probeResult: { id: message.probe.id, tcp: 'unknown', udp: 'unknown' } });
     if (message.serviceReport)
       this.send({ serviceReportResult: { id: message.serviceReport.id, rowsJson: '[]' } });
+    if (message.visitors)
+      this.send({
+        visitorsResult: { id: message.visitors, firewallJson: this.report.host?.firewallJson ?? '' },
+      });
     if (message.findData) this.send({ findDataResult: { id: message.findData.id } });
     if (message.repair !== null) this.send({ repairResult: { id: message.repair.id } });
     if (message.offer !== null) this.#offered(message.offer);

@@ -1,3 +1,4 @@
+import type { FirewallReports } from '../../fleet/firewall/firewall-reports.js';
 import {
   createBlueprintSet,
   linkOfCallName,
@@ -41,6 +42,8 @@ export interface ClusterTopologyDeps {
   readonly traffic: Pick<TrafficStorage, 'query' | 'recentErrors' | 'recentLinkErrors' | 'recentSums'>;
   readonly stats: Pick<StatStorage, 'query' | 'latest'>;
   readonly alerts: Pick<Alerts, 'notices' | 'limits' | 'slowTraffic'>;
+  /** Default: nobody was refused. */
+  readonly firewallReports?: Pick<FirewallReports, 'refusals'>;
   /** ms since the epoch. */
   readonly now: () => number;
 }
@@ -84,7 +87,8 @@ export class ClusterTopology {
         true,
       ),
     );
-    return topologyView(this.#analyze(snapshot, scope), traffic);
+    const refusals = this.#deps.firewallReports?.refusals(scope && snapshot.hasService) ?? new Map();
+    return topologyView(this.#analyze(snapshot, scope), traffic, refusals);
   }
 
   /** The map's faults alone, which need no latencies. */

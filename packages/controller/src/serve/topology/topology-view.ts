@@ -1,4 +1,5 @@
 import type {
+  VisitorView,
   TopologyFault,
   TopologyHealth,
   TopologyInstance,
@@ -21,12 +22,17 @@ export interface Analysis {
 }
 
 const mostInstances = 12;
+const mostRefused = 3;
 /** Vertices of further faults are still marked. */
 export const mostFaults = 50;
 const natural = new Intl.Collator('en', { numeric: true });
 
-/** The map as operations return it. */
-export function topologyView(analysis: Analysis, traffic: LinkTraffic): TopologyView {
+/** The map as operations return it. `refusals`: the firewall's, by service. */
+export function topologyView(
+  analysis: Analysis,
+  traffic: LinkTraffic,
+  refusals: ReadonlyMap<string, readonly VisitorView[]>,
+): TopologyView {
   const { instances, diagnosis, faults } = analysis;
   const shown = shownVertices(analysis);
   const failing = new Set(faults.flatMap(({ vertices }) => vertices));
@@ -55,6 +61,7 @@ export function topologyView(analysis: Analysis, traffic: LinkTraffic): Topology
     const backends =
       vertex.backends && [...vertex.backends].filter((one) => shown.has(one)).map((one) => one.id);
     const own = vertex.wiring ? [...(instances.get(vertex)?.values() ?? [])] : [];
+    const refused = (vertex.wiring && refusals.get(name)?.slice(0, mostRefused)) ?? [];
     return {
       id,
       kind,
@@ -63,6 +70,7 @@ export function topologyView(analysis: Analysis, traffic: LinkTraffic): Topology
       health,
       ...(figures && { traffic: figures }),
       ...(backends && { backends }),
+      ...(refused.length > 0 && { refused }),
       ...instanceViews(own, diagnosis.findings.get(vertex)),
     };
   });

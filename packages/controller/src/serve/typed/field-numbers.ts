@@ -634,7 +634,7 @@ export const fieldNumbers: FieldNumbers = {
   'TopologyInstance.Health': 'healthy affected failing unknown',
   'TopologyInstance.Rollout': 'pending offered succeeded failed offline untouched undoing undone',
   'TopologyInstance.State': 'draining missing offline serving stopped unhealthy',
-  'TopologyVertex': 'id kind name detail health traffic backends counts instances rollout',
+  'TopologyVertex': 'id kind name detail health traffic backends counts instances rollout refused',
   'TopologyVertex.Health': 'healthy affected failing unknown',
   'TopologyVertex.Kind': 'entry balancer service database external',
   'TracedBackend': 'name percent servers',

@@ -4975,6 +4975,11 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
         additionalProperties: { type: 'integer' },
         description: 'Number of all instances by `rollout`. Absent: none has one.',
       },
+      refused: {
+        type: 'array',
+        items: { $ref: '#/components/schemas/Visitor' },
+        description: 'Whom its firewall has refused in the last hour, the newest first. Absent: nobody.',
+      },
     },
     required: ['id', 'kind', 'name', 'detail', 'health', 'counts', 'instances'],
     additionalProperties: false,
