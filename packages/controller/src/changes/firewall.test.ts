@@ -28,7 +28,7 @@ async function setUp(t: Test) {
     const agent = cluster.agent(name);
     const node = {
       isSlow: false,
-      state: { digest: '', problem: '', recording: {}, visitors: [], scans: {} } as FirewallState,
+      state: { digest: '', problem: '', recording: {}, undeclared: {}, visitors: [], scans: {} } as FirewallState,
       get policy(): FirewallPolicy {
         return JSON.parse(json() ?? '{"services":[]}');
       },
@@ -106,6 +106,15 @@ t.test(
     await t.resolves(apply({ shop: site('a', { reachableFrom: ['10.5.0.1'] }), edge }, false));
   },
 );
+
+t.test('an admitted host learns of a port that only the program knows', async (t) => {
+  const { a, b, succeed } = await setUp(t);
+  await succeed({ shop: site('a'), edge });
+  a.report({ undeclared: { shop: [9100] } });
+  const ports = () => b.policy.services.find(({ name }) => name === 'shop')?.ports.map(({ port }) => port);
+  await until('the port', () => ports()?.includes(9100));
+  t.same(ports(), [8080, 9100]);
+});
 
 t.test('the status and the map name who was refused, but no scanner', async (t) => {
   const { call, a, succeed, noticesOf } = await setUp(t);

@@ -118,7 +118,7 @@ const probers: Prober[] = (
 ).flatMap(([name, hosts, shell]) => hosts.map((host) => ({ name, host, shell })));
 
 const linked: Record<string, string[]> = {
-  ...{ db: ['db'], cache: ['cache'], api: ['api'], blog: ['blog', 'db'], wiki: [], stranger: [] },
+  ...{ db: ['db'], cache: ['cache'], api: ['api'], blog: ['db'], wiki: [], stranger: [] },
   shop: ['api', 'cache', 'db', 'shop', "shop's proxy"],
   edge: ['blog', 'edge', 'shop'],
 };
@@ -140,7 +140,9 @@ async function scan(t: Test): Promise<void> {
   );
   t.comment(`${targets.length} addresses and ports`);
   for (const prober of probers) {
-    const reached = await reachedBy(prober, targets);
+    // A container on the bridge has a loopback of its own, and podman doesn't lead it back to its published port.
+    const isApart = ({ owner, address }: Target) => owner === 'blog' || /^(127\.|::1$)/.test(address);
+    const reached = await reachedBy(prober, prober.name === 'blog' ? targets.filter((one) => !isApart(one)) : targets);
     const closed = reached.filter((one) => !isPublic(one));
     const who = `${prober.name} on ${prober.host.name}`;
     const wanted = linked[prober.name] ?? [];
@@ -160,7 +162,7 @@ async function scan(t: Test): Promise<void> {
     );
     t.same(instances(closed), instances(declared), `${who} reaches each instance of its links`);
     t.same(
-      closed.filter(({ owner, port }) => owner !== prober.name && [2379, 2380, 8008].includes(port)),
+      closed.filter(({ owner, port }) => owner !== prober.name && [2479, 2480, 8008, 8380].includes(port)),
       [],
       "nor another's peer ports",
     );
@@ -203,6 +205,8 @@ await t.test('the plan names the public ports, and the services work', { bail: t
     [[], []],
     'nothing of its own was refused',
   );
+  const hasPort = ({ closedPorts }: FirewallView['services'][number]) => closedPorts.includes(9100);
+  await until('the undeclared port', async () => (await cluster.ask<FirewallView>('firewall')).services.some(hasPort));
   for (const host of lab.hosts) await addIPv6(host);
 });
 

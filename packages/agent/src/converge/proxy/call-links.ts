@@ -1,6 +1,6 @@
-import { type ManifestCall, type ManifestService, proxyPort } from '@shoal/common';
+import { type ManifestCall, type ManifestService, parseAddress, proxyPort } from '@shoal/common';
 import type { CallLink } from '../model/rendered.js';
-import { addressIn, proxyUnitPrefix } from './local-proxy.js';
+import { addressIn, localProxies, proxyUnitPrefix } from './local-proxy.js';
 
 /** The name of the unit of a caller's proxy, without its type. No service's name has a dot. */
 export const callsUnit = (caller: string): string => `${proxyUnitPrefix}${caller}.calls`;
@@ -20,6 +20,13 @@ export function linkOf(caller: string, call: ManifestCall): CallLink {
 /** The links of a caller, once each. */
 export function callLinks({ name, calls = [] }: Pick<ManifestService, 'name' | 'calls'>): CallLink[] {
   return mergeLinks(calls.map((call) => linkOf(name, call)));
+}
+
+/** All addresses on which the proxies of a service listen, for its clients and for their status. */
+export function proxyHosts(service: ManifestService): string[] {
+  const [primaries, links] = [localProxies(service), callLinks(service)];
+  const statuses = [...primaries.map(({ status }) => status), ...(service.calls ? [callsStatus(service.name)] : [])];
+  return [...[...primaries, ...links].map(({ host }) => host), ...statuses.map((one) => parseAddress(one).host)];
 }
 
 /** Of links with the same address, the last one stays. Sorted by name. */

@@ -37,7 +37,7 @@ import type {
   RenderedService,
   RenderedStep,
 } from '../model/rendered.js';
-import { callLinks } from '../proxy/call-links.js';
+import { callLinks, proxyHosts } from '../proxy/call-links.js';
 import { localProxies } from '../proxy/local-proxy.js';
 import { outerWaitOf, type TemplateContext, usedAsks } from '../template/context.js';
 import { Renderer } from '../template/renderer.js';
@@ -149,7 +149,7 @@ export async function renderService(
       service,
       { ...parts, ports: ports ?? [] },
       {
-        proxies: [...proxies, ...(parts.calls ?? [])].map(({ host }) => host),
+        proxies: proxyHosts(service),
         ...(settings && { network: settings.network === 'bridge' ? 'bridge' : 'host' }),
       },
     ),

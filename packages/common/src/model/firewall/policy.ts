@@ -1,3 +1,4 @@
+import { groupBy } from '../../base/maps.js';
 import type { BlueprintKind } from '../kinds/blueprint-kinds.js';
 import type { ListeningPort } from '../ports/listening-port.js';
 import type { NodeSelector } from '../spec/spec.js';
@@ -54,6 +55,9 @@ export interface PortRule {
   readonly tolerates: 'nobody' | 'neighbors' | 'nodes' | 'anyone';
 }
 
+/** A program may choose another port on each of its nodes. */
+const mostUndeclared = 64;
+
 /** Names of ports in blueprints that only a service's own instances use. */
 const peerPorts = new Set(['peers', 'patroni', 'etcd', 'etcd-peers', 'cache', 'replication', 'syncthing']);
 /** Those that other services or the host use, but not clients. */
@@ -98,4 +102,19 @@ export function policyFor(own: ReadonlySet<string>, { services, nodes }: Firewal
   const needed = services.filter(({ linked }) => linked.some((name) => own.has(name)));
   const names = new Set(needed.flatMap(({ name, linked }) => (own.has(name) ? linked : name)));
   return { services: needed, nodes: Object.fromEntries([...names].map((name) => [name, nodes[name] ?? []])) };
+}
+
+/** The policy with the ports that nodes have found, so that the admitted hosts guard those too. */
+export function withUndeclared(
+  { services, nodes }: FirewallPolicy,
+  reports: readonly Readonly<Record<string, readonly number[]>>[],
+): FirewallPolicy {
+  const found = groupBy(reports.flatMap(Object.entries), ([service]) => service);
+  const completed = services.map((access) => {
+    const numbers = new Set(access.isWayIn ? [] : found.get(access.name)?.flatMap(([, ports]) => ports));
+    const more = [...numbers].sort((a, b) => a - b).slice(0, mostUndeclared);
+    const ports = more.map((port) => ({ name: 'undeclared', protocol: 'tcp', port }) as const);
+    return ports.length === 0 ? access : { ...access, ports: [...access.ports, ...ports] };
+  });
+  return { services: completed, nodes };
 }

@@ -31,6 +31,8 @@ export interface FirewallState {
   readonly problem: string;
   /** How long the rules of each service still have to record here, ms, rounded up to ten minutes. */
   readonly recording: Readonly<Record<string, number>>;
+  /** By service: the TCP ports that other hosts could reach, although its blueprint doesn't declare them. */
+  readonly undeclared: Readonly<Record<string, readonly number[]>>;
   /** The newest of each service. Scanners from the internet can't displace the others. */
   readonly visitors: readonly Visitor[];
   /** By service: how many addresses from the internet were refused, counted once in each half minute. */
@@ -39,10 +41,11 @@ export interface FirewallState {
 
 /** Reads what a node has sent. Undefined if that is nothing, or something else: one node must not break the status. */
 export function readFirewallState(json: string): FirewallState | undefined {
-  const { digest, problem, recording, visitors, scans } = jsonObject(json) ?? {};
+  const { digest, problem, recording, undeclared, visitors, scans } = jsonObject(json) ?? {};
   const areTexts = (...values: unknown[]) => values.every((value) => typeof value === 'string');
   const hasNumbers = (record: unknown) =>
     isMapping(record) && Object.values(record).every(Number.isSafeInteger);
+  const isPort = (port: number) => Number.isInteger(port) && port > 0 && port < 65_536;
   const isVisitor = (one: unknown) =>
     isMapping(one) &&
     areTexts(one['address'], one['caller']) &&
@@ -51,9 +54,11 @@ export function readFirewallState(json: string): FirewallState | undefined {
     areTexts(digest, problem) &&
     hasNumbers(recording) &&
     hasNumbers(scans) &&
+    isMapping(undeclared) &&
+    Object.values(undeclared).every((ports) => Array.isArray(ports) && ports.every(isPort)) &&
     Array.isArray(visitors) &&
     visitors.every(isVisitor);
-  return isValid ? ({ digest, problem, recording, visitors, scans } as FirewallState) : undefined;
+  return isValid ? ({ digest, problem, recording, undeclared, visitors, scans } as FirewallState) : undefined;
 }
 
 /** Whether a rule admits a visitor. `hostsOf`: the addresses of the nodes of a service. */

@@ -12,6 +12,7 @@ import {
   runsOn,
   SerialQueue,
   withClosed,
+  withUndeclared,
 } from '@shoal/common';
 import { getJson, putJson } from '../../base/store/json.js';
 import type { Store } from '../../base/store/store.js';
@@ -52,7 +53,9 @@ export class ClusterFirewall {
   /** What the policy was made from. */
   #basis: { readonly versions?: ServiceVersions; readonly key?: string } = {};
   #isStored = false;
-  #hasNewNodes = false;
+  #areNodesChanged = false;
+  /** By node. It is kept while a node is away. */
+  readonly #undeclared = new Map<string, FirewallState['undeclared']>();
   /** The nodes whose offers wait. */
   readonly #held = new Set<string>();
   #timer: NodeJS.Timeout | undefined;
@@ -72,9 +75,9 @@ export class ClusterFirewall {
       stored !== undefined,
     ];
     nodes.offers.supplyWith((session) => this.#supply(session));
-    nodes.onChange((node) => this.#sender.changed(node), ['report', 'presence']);
+    nodes.onChange((node) => this.#reported(node), ['report', 'presence']);
     nodes.onChange(() => {
-      this.#hasNewNodes = true;
+      this.#areNodesChanged = true;
     }, ['names']);
     await this.#update();
     this.#timer = setInterval(() => void this.#update().then(() => this.#closeQuiet()), intervalMs).unref();
@@ -132,6 +135,16 @@ export class ClusterFirewall {
     return states;
   }
 
+  #reported(node: string): void {
+    const { nodes } = this.#deps;
+    this.#sender.changed(node);
+    const known = this.#undeclared.get(node) ?? {};
+    const { undeclared = nodes.has(node) ? known : {} } = nodes.hosts.firewall(node) ?? {};
+    if (undeclared === known) return;
+    this.#areNodesChanged ||= !isDeepStrictEqual(undeclared, known);
+    this.#undeclared.set(node, undeclared);
+  }
+
   /** Returns whether the node may get an offer now. Nothing waits in a cluster whose nodes have no firewall. */
   #supply(session: Session): boolean {
     const { nodes, rollouts } = this.#deps;
@@ -157,7 +170,7 @@ export class ClusterFirewall {
     return this.#queue.run(async () => {
       const { rollouts, nodes, logger } = this.#deps;
       const { versions } = rollouts;
-      if (nodes.holds.isHeld || (versions === this.#basis.versions && this.#basis.key && !this.#hasNewNodes))
+      if (nodes.holds.isHeld || (versions === this.#basis.versions && this.#basis.key && !this.#areNodesChanged))
         return;
       await this.#compile(this.exposures).catch((err: unknown) => {
         logger.error({ err }, "the firewall's rules weren't updated; trying again");
@@ -171,9 +184,10 @@ export class ClusterFirewall {
     const { versions } = rollouts;
     const live = await liveVersions(versions, this.#deps);
     const key = await policyKey(live);
-    if (key !== this.#basis.key || known !== this.exposures || this.#hasNewNodes) {
-      this.#hasNewNodes = false;
-      const { policy, exposures } = await compilePolicy(live, known, nodes.addressedPlaces());
+    if (key !== this.#basis.key || known !== this.exposures || this.#areNodesChanged) {
+      this.#areNodesChanged = false;
+      const { exposures, ...compiled } = await compilePolicy(live, known, nodes.addressedPlaces());
+      const policy = withUndeclared(compiled.policy, [...this.#undeclared.values()]);
       if (!this.#isStored || !isDeepStrictEqual(exposures, this.exposures))
         await store.transact({ writes: [putJson(firewallKey, exposures)] });
       [this.exposures, this.#isStored] = [exposures, true];
