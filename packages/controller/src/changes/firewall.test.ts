@@ -28,7 +28,14 @@ async function setUp(t: Test) {
     const agent = cluster.agent(name);
     const node = {
       isSlow: false,
-      state: { digest: '', problem: '', recording: {}, undeclared: {}, visitors: [], scans: {} } as FirewallState,
+      state: {
+        digest: '',
+        problem: '',
+        recording: {},
+        undeclared: {},
+        visitors: [],
+        scans: {},
+      } as FirewallState,
       get policy(): FirewallPolicy {
         return JSON.parse(json() ?? '{"services":[]}');
       },
@@ -107,6 +114,17 @@ t.test(
   },
 );
 
+t.test(
+  "a load balancer's new backend starts before it changes, and its old one stops afterwards",
+  async (t) => {
+    const { cluster, call, succeed } = await setUp(t);
+    await cluster.join('c');
+    await succeed({ shop: site('a'), edge });
+    const spec = specOf({ blog: site('c'), edge: { ...edge, params: { service: 'blog' } } });
+    t.same((await call(admin, 'spec.plan', { spec })).rollout.batches, [['c'], ['b'], ['a']]);
+  },
+);
+
 t.test('an admitted host learns of a port that only the program knows', async (t) => {
   const { a, b, succeed } = await setUp(t);
   await succeed({ shop: site('a'), edge });
@@ -132,7 +150,10 @@ t.test('the status and the map name who was refused, but no scanner', async (t) 
 t.test('what takes over an adopted program closes once all its nodes have recorded nobody', async (t) => {
   const { call, a, b, succeed, shop, noticesOf } = await setUp(t);
   const balancer = { ...edge, params: { service: 'shop', backendPort: 8080 } };
-  await succeed({ shop: { blueprint: 'adopted-nginx', nodes: ['a'], params: { files: {} } }, edge: balancer });
+  await succeed({
+    shop: { blueprint: 'adopted-nginx', nodes: ['a'], params: { files: {} } },
+    edge: balancer,
+  });
   await succeed({ shop: site('a'), edge: balancer });
   await until('the recording', () => shop()?.recording);
   a.report({ recording: { shop: 0 }, visitors: [visitor('10.5.0.1', 'recorded')] });

@@ -1,3 +1,4 @@
+import { withPoolOrder } from '../fleet/rollout/pool-order.js';
 import { setImmediate } from 'node:timers/promises';
 import {
   balancersOf,
@@ -173,11 +174,9 @@ export class SpecPlanner {
     );
     const changed = new Set(planned.flatMap(({ services }) => services));
     const rehearsals = await this.#deps.watcher.rehearsals(from, content, changed);
+    const [replaced, services] = withPoolOrder(running, content);
     const rollout = planRollout(
-      {
-        ...content.spec,
-        rollout: rolloutSettings(spec, owned),
-      },
+      { ...content.spec, services, rollout: rolloutSettings(spec, owned) },
       next.map(({ place, next: { hash, manifest }, runningHash }, index) => {
         const measured = nodes.measured(place.name);
         const changed = planned[index]?.services ?? [];
@@ -199,7 +198,7 @@ export class SpecPlanner {
         };
       }),
       {
-        before: running?.spec.services,
+        before: replaced,
         dormant: running?.dormant,
         blueprints,
         rehearsals,

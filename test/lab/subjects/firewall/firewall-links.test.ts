@@ -142,7 +142,10 @@ async function scan(t: Test): Promise<void> {
   for (const prober of probers) {
     // A container on the bridge has a loopback of its own, and podman doesn't lead it back to its published port.
     const isApart = ({ owner, address }: Target) => owner === 'blog' || /^(127\.|::1$)/.test(address);
-    const reached = await reachedBy(prober, prober.name === 'blog' ? targets.filter((one) => !isApart(one)) : targets);
+    const reached = await reachedBy(
+      prober,
+      prober.name === 'blog' ? targets.filter((one) => !isApart(one)) : targets,
+    );
     const closed = reached.filter((one) => !isPublic(one));
     const who = `${prober.name} on ${prober.host.name}`;
     const wanted = linked[prober.name] ?? [];
@@ -206,7 +209,9 @@ await t.test('the plan names the public ports, and the services work', { bail: t
     'nothing of its own was refused',
   );
   const hasPort = ({ closedPorts }: FirewallView['services'][number]) => closedPorts.includes(9100);
-  await until('the undeclared port', async () => (await cluster.ask<FirewallView>('firewall')).services.some(hasPort));
+  await until('the undeclared port', async () =>
+    (await cluster.ask<FirewallView>('firewall')).services.some(hasPort),
+  );
   for (const host of lab.hosts) await addIPv6(host);
 });
 

@@ -25,8 +25,14 @@ export function callLinks({ name, calls = [] }: Pick<ManifestService, 'name' | '
 /** All addresses on which the proxies of a service listen, for its clients and for their status. */
 export function proxyHosts(service: ManifestService): string[] {
   const [primaries, links] = [localProxies(service), callLinks(service)];
-  const statuses = [...primaries.map(({ status }) => status), ...(service.calls ? [callsStatus(service.name)] : [])];
-  return [...[...primaries, ...links].map(({ host }) => host), ...statuses.map((one) => parseAddress(one).host)];
+  const statuses = [
+    ...primaries.map(({ status }) => status),
+    ...(service.calls ? [callsStatus(service.name)] : []),
+  ];
+  return [
+    ...[...primaries, ...links].map(({ host }) => host),
+    ...statuses.map((one) => parseAddress(one).host),
+  ];
 }
 
 /** Of links with the same address, the last one stays. Sorted by name. */

@@ -15,7 +15,14 @@ const occupant = (name: string, number = 8080): Occupant => ({
 });
 
 function policyWith(more: Partial<ServiceAccess> = {}): FirewallPolicy {
-  const lists = { publicPorts: [], named: [], foreign: [], networks: [], linked: ['lb', 'shop'], trusted: ['shop'] };
+  const lists = {
+    publicPorts: [],
+    named: [],
+    foreign: [],
+    networks: [],
+    linked: ['lb', 'shop'],
+    trusted: ['shop'],
+  };
   const shop = {
     name: 'shop',
     kind: 'application',

@@ -153,7 +153,10 @@ export class NodeFirewall {
   /** `isWhole`: with the clients that are admitted, of which a public port has ever new ones. */
   state(isWhole = false): FirewallState {
     const { policy, recordedMs, visitors, found } = this.#record;
-    const exposed = groupBy(found.filter(({ name }) => name === 'undeclared'), ({ service }) => service);
+    const exposed = groupBy(
+      found.filter(({ name }) => name === 'undeclared'),
+      ({ service }) => service,
+    );
     const leftMs = (name: string): number => Math.max(0, this.#deps.recordForMs - (recordedMs[name] ?? 0));
     const recording = policy.services.flatMap(({ name, recording }) =>
       recording ? [[name, Math.ceil(leftMs(name) / recordingStepMs) * recordingStepMs]] : [],
@@ -162,7 +165,9 @@ export class NodeFirewall {
       digest: this.#tried,
       problem: this.#problem,
       recording: Object.fromEntries(recording),
-      undeclared: Object.fromEntries([...exposed].map(([service, all]) => [service, all.map(({ port }) => port)])),
+      undeclared: Object.fromEntries(
+        [...exposed].map(([service, all]) => [service, all.map(({ port }) => port)]),
+      ),
       visitors: visitors.filter(({ outcome }) => isWhole || outcome !== 'admitted'),
       scans: Object.fromEntries(this.#scans),
     };

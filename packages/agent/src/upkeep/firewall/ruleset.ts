@@ -31,7 +31,11 @@ const braces = (values: Iterable<string | number>): string => `{ ${[...new Set(v
 const isOpening = 'tcp flags & (syn | ack) == syn';
 
 /** Matches for one end of a packet. Empty if none of the addresses has this family. */
-function among({ ip, has }: Family, end: 'saddr' | 'daddr' | 'daddr !=', addresses: readonly string[]): string[] {
+function among(
+  { ip, has }: Family,
+  end: 'saddr' | 'daddr' | 'daddr !=',
+  addresses: readonly string[],
+): string[] {
   const own = addresses.filter((one) => has(one.replace(/\/\d+$/, '')));
   return own.length === 0 ? [] : [`${ip} ${end} ${braces(own)}`];
 }

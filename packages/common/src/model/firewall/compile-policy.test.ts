@@ -50,7 +50,11 @@ t.test('only the ways in are public, and stores never are', async (t) => {
   t.strictSame(ruleAt('shop', 3000)?.services, ['lb', 'shop']);
   t.strictSame(ruleAt('shop', 9100)?.services, ['lb', 'shop'], 'a port that its blueprint lacks');
   t.ok(ruleAt('lb', 9181, 'admin'));
-  t.strictSame([of('shop').foreign, of('wiki').foreign], [['10.0.0.99'], []], 'a floating address leads only to its service');
+  t.strictSame(
+    [of('shop').foreign, of('wiki').foreign],
+    [['10.0.0.99'], []],
+    'a floating address leads only to its service',
+  );
 });
 
 t.test('every declared link is admitted', async (t) => {

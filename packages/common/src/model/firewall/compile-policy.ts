@@ -74,7 +74,11 @@ export async function compilePolicy(
     if (kindOf(blueprint) === 'adopted') return [];
     const access = accessOf(name, own, linksTo.get(name) ?? [], exposure);
     const others = holders.filter(({ links }) => !links.some(({ to }) => to === name));
-    return { ...access, kind: kindOf(blueprint), foreign: distinct(others.flatMap(({ floating }) => floating)) };
+    return {
+      ...access,
+      kind: kindOf(blueprint),
+      foreign: distinct(others.flatMap(({ floating }) => floating)),
+    };
   });
   const selectors = [...byName].map(([name, own]) => [
     name,
@@ -102,7 +106,16 @@ export async function policyKey(live: readonly LiveVersion[]): Promise<string> {
   return JSON.stringify([...keys].map(String).sort());
 }
 
-function signatureOf({ name, content, service, blueprint, settings, ports, links, floating }: Version): string {
+function signatureOf({
+  name,
+  content,
+  service,
+  blueprint,
+  settings,
+  ports,
+  links,
+  floating,
+}: Version): string {
   const own = [
     kindOf(blueprint),
     blueprint.peers !== undefined,

@@ -170,7 +170,10 @@ export class ClusterFirewall {
     return this.#queue.run(async () => {
       const { rollouts, nodes, logger } = this.#deps;
       const { versions } = rollouts;
-      if (nodes.holds.isHeld || (versions === this.#basis.versions && this.#basis.key && !this.#areNodesChanged))
+      if (
+        nodes.holds.isHeld ||
+        (versions === this.#basis.versions && this.#basis.key && !this.#areNodesChanged)
+      )
         return;
       await this.#compile(this.exposures).catch((err: unknown) => {
         logger.error({ err }, "the firewall's rules weren't updated; trying again");

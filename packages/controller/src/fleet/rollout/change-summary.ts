@@ -1,3 +1,4 @@
+import { withPoolOrder } from './pool-order.js';
 import {
   changeRanks,
   holdersFirst,
@@ -77,7 +78,11 @@ export function summarizeChange(options: {
   const own = Object.fromEntries(
     Object.entries(servicesAt(revision)).filter(([name]) => services.includes(name)),
   );
-  const ranks = changeRanks(servicesAt(from), servicesAt(revision), places, touched);
+  const ranks = changeRanks(
+    ...withPoolOrder(manifests.prepared(from), manifests.prepared(revision)),
+    places,
+    touched,
+  );
   return {
     key,
     ranks: holdersFirst(ranks, manifests.dormant(from), servicesAt(revision), places),
