@@ -29,6 +29,7 @@ export function createFirewall(
     host: new FirewallHost(runCommand, async (name) => modules().converger.install?.(name)),
     occupants: async () => modules().converger.occupants?.(),
     isChanging: (service) => modules().converger.isChanging?.(service) ?? false,
+    knowsNodes: () => config.cluster === undefined || modules().membership.pool.nodeList.nodes !== undefined,
     addresses({ nodes }) {
       const { node, membership, source } = modules();
       const [members, enrolled] = [

@@ -151,7 +151,7 @@ t.test('what takes over an adopted program closes once all its nodes have record
   const { call, a, b, succeed, shop, noticesOf } = await setUp(t);
   const balancer = { ...edge, params: { service: 'shop', backendPort: 8080 } };
   await succeed({
-    shop: { blueprint: 'adopted-nginx', nodes: ['a'], params: { files: {} } },
+    shop: { blueprint: 'adopted-nginx', nodes: ['a'], params: { files: { '/etc/nginx/a': '' } } },
     edge: balancer,
   });
   await succeed({ shop: site('a'), edge: balancer });

@@ -22,7 +22,7 @@ export async function forgetIfDrifted(step: RenderedStep, service: string, state
   const there = await digestThere(step);
   if (there === known.digest) return;
   if (step.type === 'file' && step.essential !== undefined && there === sha256(step.content)) return;
-  if (step.type === 'file' && step.former !== undefined && there === sha256(step.former)) return;
+  if (step.type === 'file' && step.former?.some((text) => there === sha256(text))) return;
   const { [step.path]: _, ...files } = applied.files;
   await state.update(setApplied(service, { ...applied, files }));
 }

@@ -212,7 +212,9 @@ t.test('the reload signal bypasses podman, which restarts no container of an ear
   const service = await render({ network: 'bridge', reloadSignal: 'SIGHUP', reloadCheck: ['true'] });
   const direct = /^ExecReload=sh .*kill -s .* shoal-web HUP$/m;
   t.match(unitOf(service), direct);
-  const earlier = unitOf(service).replace(
+  const withoutMac = unitOf(service).replace(/ +--mac-address=02:.*\n/, '');
+  t.not(withoutMac, unitOf(service));
+  const earlier = withoutMac.replace(
     direct,
     'ExecReload=podman --events-backend=none kill --signal=SIGHUP shoal-web',
   );
@@ -227,6 +229,9 @@ t.test('the reload signal bypasses podman, which restarts no container of an ear
   await state.update(setApplied('web', wantedOf(service.process, files, 'systemd')));
   await forgetIfDrifted(step, 'web', state);
   t.strictSame(state.current.applied['web']?.files, files);
+  await writeFile(step.path, withoutMac);
+  await forgetIfDrifted(step, 'web', state);
+  t.strictSame(state.current.applied['web']?.files, files, 'neither does the fixed MAC address');
   await writeFile(step.path, 'edited');
   await forgetIfDrifted(step, 'web', state);
   t.strictSame(state.current.applied['web']?.files, {});

@@ -59,12 +59,16 @@ export function renderContainer(
   const afterPackages = own.findLastIndex(({ type }) => type === 'package') + 1;
   const path = `/etc/systemd/system/${unit}`;
   const { reloadSignal } = settings;
+  const former = [
+    ...(reloadSignal ? [containerUnit(plan, 'former')] : []),
+    ...(settings.network === 'bridge' ? [texts.content.replace(/ +--mac-address=.*\n/, '')] : []),
+  ];
   const unitFile: RenderedFile = {
     type: 'file',
     id: 'container.unit',
     path,
     ...texts,
-    ...(reloadSignal && { former: containerUnit(plan, 'former') }),
+    ...(former.length > 0 && { former }),
     mode: 0o644,
     mounts,
     notify: 'restart',

@@ -51,8 +51,8 @@ export interface RenderedFile extends RenderedBase, Owner {
   readonly mode: number;
   /** Only a change of this text reloads or restarts the process. Default: `content`. */
   readonly essential?: string;
-  /** What an earlier agent wrote for the same `essential` text. Replacing it restarts nothing. */
-  readonly former?: string;
+  /** What earlier agents wrote for the same `essential` text. Replacing that restarts nothing. */
+  readonly former?: readonly string[];
   /** The file's validation, rendered once the staged copy has a path. */
   readonly validate?: ValidateCommand;
   /** For a container's unit: the host's files and directories that it mounts. They must be safe too. */

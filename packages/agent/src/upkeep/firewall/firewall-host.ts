@@ -1,3 +1,4 @@
+import { existsSync } from 'node:fs';
 import { mkdir, rm } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { containerName, listIfExists, readIfExists, writeFileAtomic } from '@shoal/common';
@@ -11,6 +12,13 @@ import { type Ruleset, table } from './ruleset.js';
 import { parseTable, type TableContents } from './sightings.js';
 
 const limit = { timeoutMs: 60_000 };
+
+/** Removes the rules of a host whose services have stopped for good, so that other programs can have their ports. */
+export async function removeFirewall(run: RunCommand): Promise<void> {
+  if (!existsSync(loader)) return;
+  await mustRun(run, ['systemctl', 'disable', '--now', firewallUnit], limit);
+  for (const path of [...unitFiles.keys(), firewallDirectory]) await rm(path, { recursive: true, force: true });
+}
 
 /** The files, the unit and the table of this host's firewall. */
 export class FirewallHost {

@@ -55,6 +55,7 @@ async function setUp(t: Test, file = join(t.testdir(), 'firewall.json')) {
     clock: { now: () => host.now, elapsed: () => host.now },
     occupants: async () => host.occupants,
     isChanging: () => host.isChanging,
+    knowsNodes: () => true,
     addresses: () => ({
       own: ['10.0.0.1'],
       hostsOf: (name) => [name === 'lb' ? '10.0.0.2' : '10.0.0.1'],

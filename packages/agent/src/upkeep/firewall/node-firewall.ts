@@ -32,6 +32,8 @@ export interface NodeFirewallDeps {
   readonly occupants: () => Promise<readonly Occupant[] | undefined>;
   readonly isChanging: (service: string) => boolean;
   readonly addresses: (policy: FirewallPolicy) => Addresses;
+  /** False while a node lacks the list of nodes, so that new rules would lock those out. */
+  readonly knowsNodes: () => boolean;
   /** `state` returns something else now. */
   readonly changed: () => void;
   readonly clock: Pick<Clock, 'now' | 'elapsed'>;
@@ -219,6 +221,7 @@ export class NodeFirewall {
     this.#inForce = (await this.#deps.occupants()) ?? this.#inForce;
     for (const name of ended) this.#incoming.delete(name);
     if (digest === '' || this.#inForce === undefined) return;
+    if (this.#inForce.length > 0 && !this.#deps.knowsNodes()) return;
     const occupants = [...this.#inForce, ...this.#incoming.values()].map((one) => ({
       ...one,
       ports: [...one.ports, ...found.filter(({ service }) => service === one.name)],

@@ -18,7 +18,7 @@ export async function neededPackages(blueprint: Blueprint, service: ServiceSpec)
   const variants = sites.flatMap((site) =>
     names.map((name) => resolveParams(blueprint, service, { name, site })),
   );
-  const words = ['nftables'];
+  const words: string[] = [];
   if (addressReferences(service, { get: () => blueprint }).some(({ via }) => via)) words.push('haproxy');
   for (const params of variants) {
     for (const step of compileSteps(blueprint, params)) {

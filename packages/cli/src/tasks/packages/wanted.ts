@@ -31,10 +31,11 @@ export async function wantedPackages(
   const spec = isDefault ? await clusterSpec(context) : written && parseSpec(written.spec, written.file);
   services.push(...Object.values(spec?.services ?? {}));
   const words = [...names];
+  if (spec) words.push('nftables');
   const network = isDefault
     ? await context.withClient((client) => client.call('network.get', {}))
     : spec?.network;
-  if (network?.encryption === 'wireguard') words.push('nftables', 'wireguard-tools', 'wireguard-go');
+  if (network?.encryption === 'wireguard') words.push('wireguard-tools', 'wireguard-go');
   if (names.length === 0) words.push(...agentDependencies);
   // Built-in blueprints need no controller, so they work on the other side of an air gap.
   const builtIn =

@@ -1,3 +1,4 @@
+import assert from 'node:assert/strict';
 import type { Params } from '@shoal/common';
 import t from 'tap';
 import { type ClusterFacts, clusterSteps, skippedRelease } from './cluster-steps.js';
@@ -30,7 +31,11 @@ function stepsOf(services: Record<string, Params>, more: Partial<ClusterFacts> =
     drifted: [],
     ...more,
   };
-  return clusterSteps(facts).map(({ name, services, stops }) => `${name}${stops ? '!' : ''}: ${services}`);
+  // Every cluster with a service gets the step about closed ports.
+  const steps = clusterSteps(facts);
+  const others = steps.filter(({ name }) => name !== 'closed-ports');
+  assert.equal(steps.length - others.length, Math.min(1, Object.keys(facts.spec.services).length));
+  return others.map(({ name, services, stops }) => `${name}${stops ? '!' : ''}: ${services}`);
 }
 
 t.test('a cluster is told about the tunnel, unless its spec has decided', async (t) => {

@@ -46,12 +46,17 @@ export const firewall = feature({
   scoped: ({ firewallReports, firewall }, reach) => {
     const isVisible = (service: string) =>
       firewall.nodesOf(service, false).some((node) => reach.has(node, service));
-    const mayChange = (service: string) =>
-      firewall.nodesOf(service, false).every((node) => reach.has(node, service));
     return {
       firewallReports: {
         view: (input) => firewallReports.view(input, isVisible),
-        close: (services) => firewallReports.close(services, mayChange),
+        async close(named) {
+          const services = named.length > 0 ? named : Object.keys(firewall.policy.nodes).filter(isVisible);
+          for (const service of services) {
+            reach.check({ service });
+            for (const node of firewall.nodesOf(service, false)) reach.checkChange(node, service);
+          }
+          return services.length === 0 ? [] : firewallReports.close(services);
+        },
       },
     };
   },

@@ -61,8 +61,8 @@ export class FirewallReports {
    * Ends the recording of these services, or of all. Returns those that were recording.
    * @throws ShoalError `not_found`
    */
-  async close(services: readonly string[], isVisible?: IsVisible): Promise<string[]> {
-    const names = this.#check(services, isVisible);
+  async close(services: readonly string[]): Promise<string[]> {
+    const names = this.#check(services);
     return this.#deps.firewall.close(services.length > 0 ? services : names);
   }
 
