@@ -1,3 +1,4 @@
+import { existsSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import { lockDirectory } from '@shoal/common';
 import { convergePaths } from './converge/context/paths.js';
@@ -5,11 +6,13 @@ import { StateFile } from './converge/model/state-file.js';
 import { deleteSecretFiles } from './converge/written/delete-secrets.js';
 import { runCommand } from './host/command.js';
 import { type AgentConfigSources, readAgentConfig } from './host/config.js';
+import { dataFile } from './host/data-files.js';
 import { changeUnit, showUnit } from './supervise/systemctl.js';
 import { SecretStore } from './trust/secrets/secret-store.js';
+import { removeFirewall } from './upkeep/firewall/firewall-host.js';
 
 /**
- * Stops and disables the units of this host's services, in reverse order. Their packages and files stay, except with
+ * Stops and disables the units of this host's services, in reverse order, and removes their firewall. Their packages and files stay, except with
  * `deletesSecrets` those that the removal of a service deletes. Resolves with the units' names.
  *
  * @throws ShoalError `failed_precondition` while the agent is running
@@ -36,6 +39,7 @@ export async function stopServices(options: AgentConfigSources, deletesSecrets =
       if (file === 'enabled') await changeUnit(runCommand, 'disable', unit);
       stopped.push(unit);
     }
+    if (existsSync(dataFile(dataDir, 'firewall'))) await removeFirewall(runCommand);
     if (deletesSecrets) {
       await deleteSecretFiles({ state, paths }, []);
       await rm(paths.certificates, { recursive: true, force: true });

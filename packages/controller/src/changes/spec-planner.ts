@@ -1,4 +1,3 @@
-import { withPoolOrder } from '../fleet/rollout/pool-order.js';
 import { setImmediate } from 'node:timers/promises';
 import {
   balancersOf,
@@ -29,6 +28,7 @@ import { isHealthy } from '../fleet/nodes/report.js';
 import { desiredManifest, type Targets } from '../fleet/nodes/targets.js';
 import { touchedServices } from '../fleet/rollout/change-summary.js';
 import { planRollout } from '../fleet/rollout/plan-rollout.js';
+import { withPoolOrder } from '../fleet/rollout/pool-order.js';
 import type { Rollouts } from '../fleet/rollout/rollouts.js';
 import { revisionSummary } from '../fleet/rollout/view.js';
 import { plannedTasks } from '../fleet/tasks/rollout-tasks.js';

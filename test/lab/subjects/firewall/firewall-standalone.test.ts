@@ -9,8 +9,13 @@ const layers = { host: await ensureInstalledLayer(['shoal', 'shoal-agent']) };
 const lab = await createLab({ hosts: ['host'], layers, isStranger: true });
 t.teardown(() => lab.destroy());
 const host = lab.host('host');
-const until = (what: string, holds: () => Promise<boolean>) => lab.waitFor(holds, { what, timeoutMs: 120_000, intervalMs: 1000 });
-const answers = (port: number) => lab.fetch(`http://${host.address}:${port}/`).then(({ status }) => status === 200, () => false);
+const until = (what: string, holds: () => Promise<boolean>) =>
+  lab.waitFor(holds, { what, timeoutMs: 120_000, intervalMs: 1000 });
+const answers = (port: number) =>
+  lab.fetch(`http://${host.address}:${port}/`).then(
+    ({ status }) => status === 200,
+    () => false,
+  );
 const status = async () => (await host.exec('shoal status --local', { check: false })).stdout;
 const services = {
   shop: { blueprint: 'nginx', nodes: 'all', params: { listenPort: 8080, body: 'shop' } },
@@ -30,7 +35,10 @@ await t.test("a new backend's port is closed", { bail: true }, async (t) => {
 await t.test('one that was running without rules keeps its clients, until a command closes it', async (t) => {
   await host.exec('systemctl stop shoal-agent shoal-firewall');
   await host.exec('find /var/lib/shoal/agent -name "firewall.json*" -delete; systemctl start shoal-agent');
-  await until('the client to be recorded', async () => (await answers(8080)) && (await status()).includes('shop stays open'));
+  await until(
+    'the client to be recorded',
+    async () => (await answers(8080)) && (await status()).includes('shop stays open'),
+  );
   t.comment(await status());
   t.match((await host.exec('shoal firewall close shop --local')).stdout, 'refused by shop');
   t.same([await answers(8080), await answers(80)], [false, true]);
@@ -40,7 +48,15 @@ await t.test('the rules cost little throughput', async (t) => {
   await host.exec('shoal firewall close --local; systemctl stop shoal-agent');
   const rate = async (verb: string, header: string): Promise<number> => {
     await host.exec(`systemctl ${verb} shoal-firewall; truncate -s 0 /var/log/nginx/*.log`);
-    const { stdout } = await lab.fabric.exec(['wrk', '-t1', '-c16', '-d1s', '-H', header, `http://${host.address}/`]);
+    const { stdout } = await lab.fabric.exec([
+      'wrk',
+      '-t1',
+      '-c16',
+      '-d1s',
+      '-H',
+      header,
+      `http://${host.address}/`,
+    ]);
     t.notMatch(stdout, 'Non-2xx');
     return Number(/Requests\/sec: +([\d.]+)/.exec(stdout)?.[1]);
   };
@@ -51,7 +67,9 @@ await t.test('the rules cost little throughput', async (t) => {
       const ratio = (await rate(first, header)) / (await rate(second, header));
       ratios.push(first === 'start' ? ratio : 1 / ratio);
     }
-    t.comment(`${header}: ${ratios.sort((a, b) => a - b)[7]?.toFixed(3)} of the rate without rules (median of 15 pairs)`);
+    t.comment(
+      `${header}: ${ratios.sort((a, b) => a - b)[7]?.toFixed(3)} of the rate without rules (median of 15 pairs)`,
+    );
   }
 });
 

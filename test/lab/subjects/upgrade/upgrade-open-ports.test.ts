@@ -114,7 +114,7 @@ await t.test(
   async (t) => {
     const pid = await n1.mainPid('shoal-app-shop');
     t.equal((await type(`shoal upgrade /opt/new/shoal*_${version}_*.deb --yes`)).code, 0);
-      await type('shoal status');
+    await type('shoal status');
     t.notOk(await isOpen(n1.address, ports.shop), 'what was closed stays closed');
     t.notMatch((await n1.exec('nft list tables')).stdout, 'shoal_firewall_shop');
     await untilStates({

@@ -17,7 +17,8 @@ const limit = { timeoutMs: 60_000 };
 export async function removeFirewall(run: RunCommand): Promise<void> {
   if (!existsSync(loader)) return;
   await mustRun(run, ['systemctl', 'disable', '--now', firewallUnit], limit);
-  for (const path of [...unitFiles.keys(), firewallDirectory]) await rm(path, { recursive: true, force: true });
+  for (const path of [...unitFiles.keys(), firewallDirectory])
+    await rm(path, { recursive: true, force: true });
 }
 
 /** The files, the unit and the table of this host's firewall. */

@@ -107,6 +107,7 @@ function plainSecretSteps({ withPlainSecrets: services }: ClusterFacts): Upgrade
     'The spec has passwords or keys as plain text, which viewers could read until now. They keep working, but a new or changed one must be a secret. Change them, and write { secret: NAME }';
   return services.length === 0 ? [] : [{ name: 'plain-secrets', services, text, stops: false }];
 }
+
 const closedPorts: UpgradeStep = {
   name: 'closed-ports',
   services: [],

@@ -1,6 +1,6 @@
-import type { VisitorView } from './firewall-views.js';
 import type { Notice } from '../../base/errors/notice.js';
 import type { Integer, Timestamp } from '../../base/numbers.js';
+import type { VisitorView } from './firewall-views.js';
 import type { RolloutNodeStatus } from './rollout-views.js';
 import type { TrafficFigures } from './traffic-views.js';
 

@@ -241,6 +241,16 @@ t.test('a name or network that means nothing is refused', async (t) => {
   ]);
 });
 
+t.test("a setting is refused on a node that can't enforce it", async (t) => {
+  const keysOf = (more: object) =>
+    firewallMistakes(contentOf({ shop: { ...app(3000), ...more } }), nodes).map(({ key }) => key);
+  t.strictSame([{ publicPorts: [] }, { reachableFrom: 'callers' }, { reachableFrom: 'all' }].map(keysOf), [
+    ['publicPorts'],
+    ['reachableFrom'],
+    [],
+  ]);
+});
+
 t.test("a node that can't close ports takes no new service that needs it", async (t) => {
   const check = (shop: object, address = '10.0.0.1', isRunning = false) => {
     const services = { lb: balancer('shop'), shop: { blueprint: 'nginx', ...shop } };

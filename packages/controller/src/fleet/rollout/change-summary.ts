@@ -1,4 +1,3 @@
-import { withPoolOrder } from './pool-order.js';
 import {
   changeRanks,
   holdersFirst,
@@ -12,6 +11,7 @@ import type { CompiledManifest } from '../../records/manifests/compiler.js';
 import type { Manifests, NodePlace } from '../../records/manifests/manifests.js';
 import { entriesByName } from '../../records/manifests/mixed-manifests.js';
 import type { InstanceChange } from '../nodes/observed-node.js';
+import { withPoolOrder } from './pool-order.js';
 import { instanceChanges } from './replacements.js';
 
 type Compiled = CompiledManifest | ShoalError | undefined;

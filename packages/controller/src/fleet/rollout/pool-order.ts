@@ -13,13 +13,14 @@ export function withPoolOrder(
   after: SpecContent | undefined,
 ): [before: Services, after: Services] {
   const [old, next] = [before?.spec.services ?? {}, after?.spec.services ?? {}];
-  const withNeeds = (content: SpecContent | undefined, services: Services): Services =>
-    (content ? serviceGraph(content).edges('backend') : [])
-      .filter(({ from, to }) => entryOf(old, from) && entryOf(services, to))
-      .filter(({ to }) => !isDeepStrictEqual(entryOf(old, to)?.nodes, entryOf(next, to)?.nodes))
-      .reduce((all, { from, to }) => {
-        const balancer = entryOf(all, from);
-        return balancer ? { ...all, [from]: { ...balancer, needs: [...(balancer.needs ?? []), to] } } : all;
-      }, services);
-  return [withNeeds(before, old), withNeeds(after, next)];
+  const withNeeds = (content: SpecContent | undefined): Services => {
+    const services = { ...content?.spec.services };
+    for (const { from, to } of content ? serviceGraph(content).edges('backend') : []) {
+      const balancer = entryOf(old, from) && entryOf(services, to) && entryOf(services, from);
+      if (balancer && !isDeepStrictEqual(entryOf(old, to)?.nodes, entryOf(next, to)?.nodes))
+        services[from] = { ...balancer, needs: [...(balancer.needs ?? []), to] };
+    }
+    return services;
+  };
+  return [withNeeds(before), withNeeds(after)];
 }

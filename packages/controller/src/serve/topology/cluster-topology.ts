@@ -1,4 +1,3 @@
-import type { FirewallReports } from '../../fleet/firewall/firewall-reports.js';
 import {
   createBlueprintSet,
   linkOfCallName,
@@ -10,6 +9,7 @@ import {
   type TrafficView,
 } from '@shoal/common';
 import type { ResolvedScope } from '../../base/callers/resolved-scope.js';
+import type { FirewallReports } from '../../fleet/firewall/firewall-reports.js';
 import type { Nodes } from '../../fleet/nodes/nodes.js';
 import type { Rollouts } from '../../fleet/rollout/rollouts.js';
 import type { Alerts } from '../../observe/alerts/alerts.js';

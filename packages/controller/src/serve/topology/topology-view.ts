@@ -1,10 +1,10 @@
 import type {
-  VisitorView,
   TopologyFault,
   TopologyHealth,
   TopologyInstance,
   TopologyVertex,
   TopologyView,
+  VisitorView,
 } from '@shoal/common';
 import { countWords } from '../status/cluster-status.js';
 import type { Diagnosis, Finding } from './diagnose.js';
