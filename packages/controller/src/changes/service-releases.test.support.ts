@@ -1,8 +1,11 @@
+import type { OperationOutput, RolloutView, ServiceSpec } from '@shoal/common';
 import { type ApplyResult, type OperationInput, sha256 } from '@shoal/common';
 import { until } from '@shoal/common/testing/until';
 import type { Test } from 'tap';
 import type { Actor } from '../base/callers/actor.js';
+import type { RunningController } from '../controller.js';
 import { admin, agents, apply, ended, fixture, start } from '../controller.test.support.js';
+import type { RevisionContent } from '../records/manifests/manifests.js';
 import type { FakeAgent } from '../serve/link/fake-agent.test.support.js';
 
 /** An operator whose scope is one service. */
@@ -13,20 +16,49 @@ export const owner = (service: string): Actor => ({
   scope: { services: [service] },
 });
 /** A service that can have uploads. */
-export const site = (nodes: string[], listenPort: number) => ({
+export const site = (nodes: string[], listenPort: number): ServiceSpec => ({
   blueprint: 'nginx',
   nodes,
   params: { listenPort },
 });
 /** A service on `n1`. `name`: its blueprint, `web` or `db`. */
-export const web = (body: unknown, name = 'web') => ({ blueprint: name, nodes: ['n1'], params: { body } });
+export const web = (body: unknown, name = 'web'): object => ({
+  blueprint: name,
+  nodes: ['n1'],
+  params: { body },
+});
 /** Two teams' services, which share `n2`. */
-export const sites = { shop: site(['n1', 'n2'], 81), blog: site(['n2', 'n3'], 82) };
+export const sites: Readonly<Record<'shop' | 'blog', ServiceSpec>> = {
+  shop: site(['n1', 'n2'], 81),
+  blog: site(['n2', 'n3'], 82),
+};
 /** The name of the spec in requests. */
 export const file = 'cluster.yaml';
 
-/** A controller with the nodes `n1` to `n3`, its parts, and shortcuts for changes. `services`: those of revision 1. */
-export async function cluster(t: Test, services?: object) {
+type Form = Record<'spec' | 'file' | 'reason', string> & { editOf: number; onNodes: boolean };
+
+/** A controller's parts, and shortcuts for changes. */
+export interface TestCluster extends Omit<RunningController['parts'], 'nodes'> {
+  controller: RunningController;
+  nodes: [FakeAgent, FakeAgent, FakeAgent];
+  begin(services: object): Promise<RolloutView>;
+  done(change: Promise<ApplyResult> | ApplyResult): Promise<RolloutView>;
+  upload(service: string, name: string): Promise<string>;
+  deploy(
+    service: string,
+    name: string,
+    more?: Partial<OperationInput<'release.deploy'>>,
+    actor?: Actor,
+  ): Promise<OperationOutput<'release.deploy'>>;
+  form(path: string, value: unknown): Promise<Form>;
+  set(path: string, value: unknown): Promise<ApplyResult>;
+  running(service: string): (string | undefined)[];
+  waiting(change: Promise<ApplyResult>): Promise<number>;
+  wanted(): Promise<RevisionContent>;
+}
+
+/** A controller with the nodes `n1` to `n3`. `services`: those of revision 1. */
+export async function cluster(t: Test, services?: object): Promise<TestCluster> {
   const controller = await start(t, fixture(t, ['web', 'db']));
   const nodes = (await agents(t, controller, ['n1', 'n2', 'n3'])) as [FakeAgent, FakeAgent, FakeAgent];
   const { uploads, serviceReleases, specChanges, rollouts, manifests } = controller.parts;
