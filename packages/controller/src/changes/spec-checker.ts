@@ -48,6 +48,7 @@ import {
   withInheritedDefaults,
   type YamlDocument,
 } from '@shoal/common';
+import { lacksFirewall } from '../fleet/firewall/host-ability.js';
 import type { LicenseKeeper } from '../fleet/license/license-keeper.js';
 import type { Nodes } from '../fleet/nodes/nodes.js';
 import type { Rollouts } from '../fleet/rollout/rollouts.js';
@@ -204,12 +205,9 @@ export class SpecChecker {
     return { spec, blueprints, warnings: all, document, text: completed.text };
   }
 
-  /** A node that has never connected has no facts. The status names it if it turns out to be one of these. */
   #withoutFirewall(): NodeWithAddress[] {
     const { nodes } = this.#deps;
-    return nodes
-      .addressedPlaces()
-      .filter(({ name }) => nodes.facts(name)['supervisor'] && !nodes.facts(name)['firewall']);
+    return nodes.addressedPlaces().filter(({ name }) => lacksFirewall(nodes.facts(name)));
   }
 
   async #checkPins(

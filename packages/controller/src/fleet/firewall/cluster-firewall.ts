@@ -22,6 +22,7 @@ import type { Targets } from '../nodes/targets.js';
 import type { Rollouts } from '../rollout/rollouts.js';
 import type { ServiceVersions } from '../rollout/service-versions.js';
 import { type LiveVersionsDeps, liveVersions } from './live-versions.js';
+import { lacksFirewall } from './host-ability.js';
 import { PolicySender } from './policy-sender.js';
 
 /** Has the `Exposures`. Absent: no service has had rules yet. */
@@ -212,7 +213,7 @@ export class ClusterFirewall {
         const own = new Set(this.nodesOf(name, false));
         const voters = this.nodesOf(name, true).filter(
           (node) =>
-            nodes.facts(node)['firewall'] !== undefined &&
+            !lacksFirewall(nodes.facts(node)) &&
             (own.has(node) || nodes.presence(node) !== 'offline'),
         );
         const states = voters.flatMap(

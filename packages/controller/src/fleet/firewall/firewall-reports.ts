@@ -14,6 +14,7 @@ import {
 import type { Nodes } from '../nodes/nodes.js';
 import type { ClusterFirewall } from './cluster-firewall.js';
 import { type FirewallSnapshot, serviceView } from './firewall-view.js';
+import { lacksFirewall } from './host-ability.js';
 import { firewallNotices, recentRefusals } from './notices.js';
 import { servicesAt } from './policy-sender.js';
 
@@ -110,8 +111,7 @@ export class FirewallReports {
     return places.flatMap((place) => {
       const { problem = '' } = states.get(place.name) ?? {};
       if (problem !== '') return `The firewall of ${place.name} doesn't work: ${plainText(problem, 400)}`;
-      const { supervisor, firewall } = nodes.facts(place.name);
-      if (supervisor === undefined || firewall !== undefined || !isNetworked(place)) return [];
+      if (!lacksFirewall(nodes.facts(place.name)) || !isNetworked(place)) return [];
       const open = servicesAt(place, policy).filter((name) => closed.has(name));
       if (open.length === 0) return [];
       return `Anyone can connect to ${listed(open, 5)} on ${place.name}, because its agent needs systemd and CAP_NET_ADMIN to close ports. If that is intended, write "reachableFrom: all"`;
