@@ -5,7 +5,7 @@ import { neighbors } from './neighbors.js';
 import { defaultPorts, freePort, takenPorts } from './ports.js';
 import type { Answers, Texts } from './question.js';
 import { type Addition, freeName, type RecipeContext, type SpecEdit, usedNames } from './recipe.js';
-import { canFilter, nodesOn, usePublicNetwork } from './spread.js';
+import { canFilter, nodesOn } from './spread.js';
 
 /** The parameters by which the nodes of a service recognize each other. */
 export interface PeerIdentity {

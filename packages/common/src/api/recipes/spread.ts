@@ -1,6 +1,5 @@
 /** What a recipe does for nodes at several sites, or with public addresses. This module works in browsers. */
 
-import { isPublicAddress } from '../../base/public-address.js';
 import { runsOn } from '../../model/manifest/resolve-params.js';
 import type { NodeSelector } from '../../model/spec/spec.js';
 import type { RecipeContext } from './recipe.js';
@@ -13,12 +12,6 @@ export function nodesOn({ nodes: all = [] }: RecipeContext, ...selectors: readon
 }
 
 export const hasSeveralSites = (nodes: Nodes): boolean => new Set(nodes.map(({ site }) => site)).size > 1;
-
-/** Whether strangers may reach these nodes, or the network between them. */
-export function usePublicNetwork(nodes: Nodes): boolean {
-  const hosts = nodes.map(({ address = '' }) => address.replace(/^\[?(.*?)\]?:\d+$/, '$1'));
-  return hasSeveralSites(nodes) || hosts.some(isPublicAddress);
-}
 
 /** Whether there are nodes, and all their agents can change the firewall. */
 export const canFilter = (nodes: Nodes): boolean =>

@@ -30,7 +30,7 @@ export interface NetworkView {
   readonly isEncrypted: boolean;
   /** What keeps the next phase from starting, or a tunnel from working. */
   readonly obstacles: readonly string[];
-  /** Plain traffic and open ports. */
+  /** Plain traffic. */
   readonly exposure: readonly Notice[];
   readonly nodes: readonly NetworkNodeView[];
 }

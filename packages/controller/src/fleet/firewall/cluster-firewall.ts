@@ -213,8 +213,7 @@ export class ClusterFirewall {
         const own = new Set(this.nodesOf(name, false));
         const voters = this.nodesOf(name, true).filter(
           (node) =>
-            !lacksFirewall(nodes.facts(node)) &&
-            (own.has(node) || nodes.presence(node) !== 'offline'),
+            !lacksFirewall(nodes.facts(node)) && (own.has(node) || nodes.presence(node) !== 'offline'),
         );
         const states = voters.flatMap(
           (node) => (this.#sender.isCurrent(node) && nodes.hosts.firewall(node)) || [],

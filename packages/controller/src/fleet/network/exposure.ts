@@ -26,17 +26,9 @@ export async function exposureNotices(
   const links = isCovered
     ? []
     : plainLinks(content, nodes).filter(({ from, to }) => isMeant(from) || isMeant(to));
-  return [
-    ...(links.length === 0
-      ? []
-      : [
-          createNotice({
-            code: 'plain-traffic',
-            subject: { kind: 'network', name: '' },
-            text: plainLinksText(links),
-          }),
-        ]),
-  ];
+  if (links.length === 0) return [];
+  const subject = { kind: 'network', name: '' } as const;
+  return [createNotice({ code: 'plain-traffic', subject, text: plainLinksText(links) })];
 }
 
 /** What a plan or a change says about the network. `before`: what runs so far. */

@@ -2544,7 +2544,7 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
       exposure: {
         type: 'array',
         items: { $ref: '#/components/schemas/Notice' },
-        description: 'Plain traffic and open ports.',
+        description: 'Plain traffic.',
       },
       nodes: { type: 'array', items: { $ref: '#/components/schemas/NetworkNode' } },
     },
