@@ -60,7 +60,7 @@ export class DirectoryLab {
   readonly cluster: Cluster;
   readonly app: Host;
 
-  constructor(cluster: Cluster) {
+  private constructor(cluster: Cluster) {
     this.cluster = cluster;
     this.app = cluster.lab.host('app');
   }

@@ -13,10 +13,6 @@ export interface SupplyReport {
    */
   'challenges'?: (string);
   'keySets'?: (_shoal_v1_KeySetInUse)[];
-  /**
-   * Replicated services that run with a certificate from the cluster's CA that lacks their peer name.
-   */
-  'withoutIdentity'?: (string)[];
 }
 
 /**
@@ -29,8 +25,4 @@ export interface SupplyReport__Output {
    */
   'challenges': (string);
   'keySets': (_shoal_v1_KeySetInUse__Output)[];
-  /**
-   * Replicated services that run with a certificate from the cluster's CA that lacks their peer name.
-   */
-  'withoutIdentity': (string)[];
 }
