@@ -220,6 +220,12 @@ parameters:
     expected: a size such as 512MiB or 2GiB
     default: ""
     description: Memory limit of each instance, such as 512MiB. If empty, there is no limit
+  cpus:
+    type: number
+    minimum: 0
+    maximum: 4096
+    default: 0
+    description: Processor time that each instance may use, in cores, such as 1.5. With 0, there is no limit
   reloadSignal:
     type: string
     enum: ["", SIGHUP, SIGUSR1, SIGUSR2]

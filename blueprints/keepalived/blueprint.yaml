@@ -134,6 +134,7 @@ steps:
       ProtectSystem=full
       ProtectHome=yes
       Nice=-10
+      CPUWeight=1000
       Restart=always
       RestartSec=500ms
       TimeoutStopSec=5s

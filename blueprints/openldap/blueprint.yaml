@@ -371,6 +371,7 @@ steps:
       Type=oneshot
       ExecStart=-{{ command }} backup-if-due
       Nice=10
+      CPUWeight=10
       LogLevelMax=notice
       SyslogLevel=notice
   - id: backup-timer

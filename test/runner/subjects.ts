@@ -83,6 +83,7 @@ export const subjects: readonly Subject[] = [
     [lab('git/'), ['test/browser/git.']],
   ),
   subject([agent('converge/steps/package')], [lab('requests/requests-packages.')]),
+  subject([agent('supervise/'), ['deploy/systemd/shoal-agent.']], [lab('apps/apps-neighbors.')]),
   subject([agent('converge/ahead/')], [lab('containers/containers-traffic. apps/apps-miniflux.')]),
   subject(
     [agent('observe/backlog/ trim-logs. read-services.'), ['deploy/systemd/shoal-trim-logs.']],

@@ -11,6 +11,7 @@
     Type=oneshot
     ExecStart=-/usr/local/sbin/off-site-{{ service.name }} copy-if-due
     Nice=10
+    CPUWeight=10
     LogLevelMax=notice
     SyslogLevel=notice
 #note The agent knows this name, and stops the timer when the service no longer has it.

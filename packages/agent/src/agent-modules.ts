@@ -6,6 +6,7 @@ import type { ReleaseRouter } from './converge/release/release-router.js';
 import type { DamageReport } from './host/damage-report.js';
 import type { Membership } from './membership/membership.js';
 import type { Telemetry } from './observe/telemetry.js';
+import type { MemoryGuard } from './supervise/memory/memory-guard.js';
 import type { IdentityKeeper } from './trust/enroll/identity-keeper.js';
 import type { LeaseKeeper } from './trust/lease/lease-keeper.js';
 import type { NodeFirewall } from './upkeep/firewall/node-firewall.js';
@@ -40,6 +41,8 @@ export interface AgentModules {
   readonly firewall: NodeFirewall | undefined;
   /** The restarts that the host's updates require. Undefined if this agent isn't the host's system service. */
   readonly restarts: RestartWatch | undefined;
+  /** Stops the application that uses up the host's memory. Undefined if this agent isn't the host's system service. */
+  readonly memory: MemoryGuard | undefined;
   readonly telemetry: Telemetry;
   readonly damage: DamageReport;
   /** Applies the configuration to the host. */

@@ -158,6 +158,7 @@ export class Agent {
     if (source.mode !== 'standalone') await source.prepare();
     await running.start('converger', converger);
     if (this.#modules.firewall) await running.start('firewall', this.#modules.firewall);
+    if (this.#modules.memory) await running.start('memory guard', this.#modules.memory);
     if (source.mode !== 'standalone') await running.start('network', this.#modules.network);
     this.#health.open();
     running.add('samples', () => telemetry.stopSampling());

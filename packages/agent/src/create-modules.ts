@@ -1,4 +1,4 @@
-import { Backoff, BanGossip, BanStore, type Logger, parseAddress } from '@shoal/common';
+import { Backoff, BanGossip, BanStore, kindOfService, type Logger, parseAddress } from '@shoal/common';
 import type { GossipOptions } from '@shoal/gossip';
 import type { AgentModules } from './agent-modules.js';
 import { ClusterNode } from './cluster/cluster-node.js';
@@ -19,13 +19,14 @@ import type { DamageReport } from './host/damage-report.js';
 import { writeMirrored } from './host/mirrored-file.js';
 import { Membership } from './membership/membership.js';
 import { Telemetry } from './observe/telemetry.js';
+import { MemoryGuard } from './supervise/memory/memory-guard.js';
 import { showActivity } from './supervise/systemctl.js';
 import type { IdentityKeeper } from './trust/enroll/identity-keeper.js';
 import { LeaseKeeper } from './trust/lease/lease-keeper.js';
 import type { SecretStore } from './trust/secrets/secret-store.js';
 import { HostNames } from './upkeep/names/host-names.js';
 import { RestartWatch } from './upkeep/restarts/restart-watch.js';
-import { managesHost } from './upkeep/system-update/systemd-host.js';
+import { isSystemService, managesHost } from './upkeep/system-update/systemd-host.js';
 
 /** What the parts are created from. */
 export interface AgentDeps {
@@ -161,6 +162,7 @@ export function createModules(deps: AgentDeps, hooks: AgentTestHooks): AgentModu
     firewall,
     hostNames,
     restarts: createRestartWatch(deps, () => parts),
+    memory: createMemoryGuard(deps, converger),
     identity,
     lease,
     membership,
@@ -192,6 +194,26 @@ function createRestartWatch(
         return [];
       const { services, isLost } = converger.inForce();
       return isLost ? undefined : services;
+    },
+  });
+}
+
+function createMemoryGuard({ config, logger }: AgentDeps, converger: Converger): MemoryGuard | undefined {
+  // Child processes share the agent's cgroup, so they can't be told from it.
+  if (!isSystemService() || config.supervisor !== 'systemd') return undefined;
+  return new MemoryGuard({
+    root: '/',
+    clock: systemClock,
+    logger,
+    kill: (pid) => process.kill(pid, 'SIGKILL'),
+    services() {
+      const { manifest, services } = converger.inForce();
+      const kinds = new Map(manifest?.services.map((service) => [service.name, kindOfService(service)]));
+      return services.map(({ name, process, units }) => ({
+        kind: kinds.get(name) ?? 'other',
+        unit: process.unit,
+        helpers: units,
+      }));
     },
   });
 }

@@ -235,7 +235,7 @@ Nodes:
     remedy: Start the server, or repair the network to it. If it is lost, run `umount --lazy PATH` on the node, or remove the path from the spec.
   memory-nearly-full:
     shows: ["Node … uses … of its memory"]
-    means: At least 95% of the memory is in use (`alerts.memoryUsed`). When it runs out, the kernel kills processes.
+    means: At least 95% of the memory is in use (`alerts.memoryUsed`). When it runs out, [the application that grew is killed](resources.md).
     remedy: Find the largest processes on the host. Limit their memory, move a service to another node, or add memory.
     rules: [ShoalMemoryNearlyFull]
   agent-file-damaged:

@@ -1,5 +1,8 @@
+import { utimesSync } from 'node:fs';
+import { join } from 'node:path';
 import t from 'tap';
 import type { RunCommand } from '../host/command.js';
+import { readStopNote, writeStopNote } from './memory/stop-notes.js';
 import { SystemdSupervisor } from './systemd-supervisor.js';
 
 const spec = {
@@ -8,6 +11,7 @@ const spec = {
   stopTimeoutMs: 1000,
 } as const;
 const killed = 'Main process exited, code=killed, status=9/KILL';
+const notes = t.testdir();
 
 /** The status of a unit whose process has just ended like this, while the kernel killed this many processes. */
 async function statusAfter(journal: string, kills: number, ...properties: string[]) {
@@ -17,7 +21,12 @@ async function statusAfter(journal: string, kills: number, ...properties: string
     return { code: 0, signal: null, missing: false, timedOut: false, lines };
   };
   const listener = { processChanged() {}, processOutput() {} };
-  const supervisor = new SystemdSupervisor(run, listener, () => host.kills);
+  const supervisor = new SystemdSupervisor(
+    run,
+    listener,
+    () => host.kills,
+    (unit) => readStopNote(notes, unit),
+  );
   await supervisor.status(spec);
   Object.assign(host, { kills: 7 + kills, state: ['ActiveState=activating', 'SubState=auto-restart'] });
   return supervisor.status(spec);
@@ -41,4 +50,11 @@ t.test('other ends are not blamed on memory', async (t) => {
   t.has(await statusAfter(killed, 0), { exit: 'signal SIGKILL', warning: undefined });
   const exited = 'Main process exited, code=exited, status=1/FAILURE';
   t.has(await statusAfter(exited, 1), { exit: 'exit code 1', wasOutOfMemory: undefined });
+});
+
+t.test("a kill by the agent has the agent's reason, unless that is about an earlier one", async (t) => {
+  writeStopNote(notes, spec.unit, 'it grew');
+  t.has(await statusAfter(killed, 0), { wasOutOfMemory: true, warning: 'it was killed: it grew' });
+  utimesSync(join(notes, spec.unit), 0, 0);
+  t.has(await statusAfter(killed, 0), { exit: 'signal SIGKILL', warning: undefined });
 });

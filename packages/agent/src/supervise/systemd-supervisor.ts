@@ -5,6 +5,7 @@ import { readHostOomKills } from '../observe/containers/container-cgroup.js';
 import { containerOutput } from './container-output.js';
 import { controlGroupOf, isOfUnit } from './control-group.js';
 import { killedExits, lastExit, outOfMemory } from './last-exit.js';
+import { readStopNote, stopNotesDirectory } from './memory/stop-notes.js';
 import { memoryLimitOf, OomCounter, outOfMemoryText } from './out-of-memory.js';
 import type { ProcessSpec, ProcessStatus, Supervisor, SupervisorListener } from './supervisor.js';
 import { changeUnit, journalOf, showActivity, showUnit, type UnitActivity } from './systemctl.js';
@@ -24,12 +25,15 @@ export class SystemdSupervisor implements Supervisor {
   /** How a unit's process last ended unexpectedly, the restart count after that, and when it was noticed. */
   readonly #exits = new Map<string, { readonly restarts: number; readonly at: number; readonly end: Exit }>();
   readonly #oomKills: OomCounter;
+  readonly #stopNote: (unit: string) => string | undefined;
 
   constructor(
     run: RunCommand,
     listener: SupervisorListener,
     oomKills = (): number => readHostOomKills('/proc'),
+    stopNote = (unit: string): string | undefined => readStopNote(stopNotesDirectory, unit),
   ) {
+    this.#stopNote = stopNote;
     this.#oomKills = new OomCounter(oomKills);
     this.#run = run;
     this.#listener = listener;
@@ -110,6 +114,8 @@ export class SystemdSupervisor implements Supervisor {
   async #readExit(unit: string, hasOomKills: boolean): Promise<Exit> {
     const exit = await lastExit(this.#run, unit);
     if (exit === undefined) return {};
+    const note = killedExits.includes(exit) ? this.#stopNote(unit) : undefined;
+    if (note !== undefined) return { exit: note, wasOutOfMemory: true };
     const isCertain = exit === outOfMemory;
     if (!isCertain && !(hasOomKills && killedExits.includes(exit))) return { exit };
     const limit = await memoryLimitOf(this.#run, unit);

@@ -112,12 +112,12 @@ function tightest<T extends { readonly limit: number | undefined }>(levels: read
 }
 
 /** Undefined for the ways to write "no limit": `max`, `-1`, and almost 2^63. */
-function amount(text: string): number | undefined {
+export function amount(text: string): number | undefined {
   return /^\d+\n?$/.test(text) && Number.isSafeInteger(Number(text)) ? Number(text) : undefined;
 }
 
 /** The number in the line `NAME NUMBER`. */
-function field(text: string, name: string): number | undefined {
+export function field(text: string, name: string): number | undefined {
   return amount(new RegExp(`^${name} (\\d+)$`, 'm').exec(text)?.[1] ?? '');
 }
 

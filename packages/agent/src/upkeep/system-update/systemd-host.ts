@@ -1,9 +1,10 @@
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { uptime } from 'node:os';
 import { readClock } from '@shoal/common';
 import { systemClock as clock } from '../../host/clock.js';
 import { runCommand } from '../../host/command.js';
 import { StepError } from '../../host/step-error.js';
+import { readSystemFile } from '../../host/try-read.js';
 import type { Caller } from './host-system.js';
 import { rebootReason } from './reboot-reason.js';
 
@@ -20,11 +21,14 @@ export const outlivingAgent: readonly string[] = [
   'bash',
 ];
 
-/** Whether this agent is the system service of a host with this program. Agents of demos and tests aren't. */
+/** Whether this agent is the host's system service. Agents of demos and tests aren't. */
+export function isSystemService(): boolean {
+  return process.getuid?.() === 0 && /\/shoal-agent\.service$/m.test(readSystemFile('/proc/self/cgroup'));
+}
+
+/** Whether this agent is the system service of a host with this program. */
 export function managesHost(program: 'apt-get' | 'dnf'): boolean {
-  if (process.getuid?.() !== 0 || !existsSync(`/usr/bin/${program}`) || !existsSync('/proc/self/cgroup'))
-    return false;
-  return /\/shoal-agent\.service$/m.test(readFileSync('/proc/self/cgroup', 'utf8'));
+  return isSystemService() && existsSync(`/usr/bin/${program}`);
 }
 
 /** The part of a HostSystem that doesn't depend on the package manager. */
