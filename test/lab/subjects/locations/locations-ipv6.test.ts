@@ -59,7 +59,8 @@ t.test("the tunnel works behind firewalld's reverse path filter", slow, async (t
   // firewalld needs this file of netbase, which the lab's hosts lack.
   await node1.copyIn('/etc/protocols', '/etc/protocols');
   await node1.exec('systemctl start firewalld && firewall-cmd --set-default-zone trusted');
-  t.match((await node1.exec('nft list table inet firewalld')).stdout, /fib saddr .* drop/);
+  const rules = await run(['ip', 'netns', 'exec', node1.namespace, 'nft', 'list table inet firewalld']);
+  t.match(rules.stdout, /fib saddr .* drop/);
   const front = { blueprint: 'nginx-lb', nodes: ['node2'], params: { service: 'page' } };
   const spec = { cluster: 'shoal', network: { encryption: 'wireguard' }, services: { page, front } };
   const { stdout, stderr } = await cluster.apply(JSON.stringify(spec), 'tunnel');
