@@ -93,7 +93,7 @@ await t.test('the previous release runs it with open ports', { bail: true }, asy
   for (const node of [n1, n2]) {
     await node.write(
       '/etc/systemd/system/shoal-agent.service.d/test.conf',
-      '[Service]\nEnvironment=SHOAL_FIREWALL_RECORD_FOR=45s\n',
+      '[Service]\nEnvironment=SHOAL_AGENT_FIREWALL_RECORD_FOR=45s\n',
     );
     await node.exec('systemctl daemon-reload');
   }
