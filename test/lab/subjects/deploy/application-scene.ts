@@ -107,7 +107,7 @@ export class ApplicationScene {
     t.match(await this.shell(`${before}${block('shoal deploy')}`), /revision 1: succeeded/);
     const lines = spec.trim().split('\n').slice(1);
     const own = lines.indexOf('  db:') - lines.indexOf(`  ${service}:`);
-    t.ok(own <= 20, 'the application and its files take at most 20 lines');
+    t.ok(own <= 21, 'the application and its files take at most 21 lines');
     const seconds = Math.round((Date.now() - began) / 1000);
     t.comment(
       `${service}: ${own} lines of spec, ${lines.length} with database and load balancer; deployed in ${seconds} s`,

@@ -21,13 +21,19 @@ async function submit(host: 'web-1' | 'web-2', from: string, to: string, fields:
 
 t.test('it works at the first deploy', { bail: true, timeout }, async (t) => {
   await scene.locally(procedure('Get the application', {}, page)('dpkg'));
+  await scene.locally(procedure('Get the application', {}, page)('admin_password'));
+  await scene.shell(`printf first-2209 | (${procedure('Deploy it', {}, page)('secret set')})`);
   await scene.deploy(t, page, 'redmine');
   t.match(await scene.shell(procedure('Deploy it', {}, page)('load_default_data')), 'data loaded');
 });
 
 t.test('a login holds on both nodes, and an attachment reaches the other', { timeout }, async (t) => {
-  t.match(await submit('web-1', '/login', '/login', '-F username=admin -F password=admin'), /^302/);
-  const password = '-F password=admin -F new_password=sesame-7731 -F new_password_confirmation=sesame-7731';
+  const logIn = (password: string) =>
+    submit('web-1', '/login', '/login', `-F username=admin -F password=${password}`);
+  t.match(await logIn('admin'), /^200.*Invalid user or password/s);
+  t.match(await logIn('first-2209'), /^302/);
+  const password =
+    '-F password=first-2209 -F new_password=sesame-7731 -F new_password_confirmation=sesame-7731';
   t.match(await submit('web-2', '/my/password', '/my/password', password), /^302/);
   t.match(await scene.curl('edge', '/my/account'), /^200.*Logged in as/s);
   const project = "-F 'project[name]=Shop' -F 'project[identifier]=shop'";
