@@ -66,6 +66,12 @@ export const groups: ReadonlyMap<string, readonly string[]> = new Map([
       'upgrade/upgrade-open-ports.',
       'calls/backend-ports.',
       'containers/containers-ports.',
+      ...[
+        'locations/locations-encryption.',
+        'apps/apps-neighbors.',
+        'deploy/deploy-uploads.',
+        'hosts/hosts-remove.',
+      ],
     ],
   ],
   [
