@@ -1,0 +1,2 @@
+needsHosts:
+  shoal firewall show: only real nodes refuse connections
