@@ -110,7 +110,7 @@ export interface Deploy {
 /** The end of a rollout that succeeded: what needs attention, the addresses of the changed services, and how to undo it. */
 export function briefRolloutText(
   rollout: RolloutView,
-  services: readonly Pick<ServiceView, 'name' | 'addresses' | 'publicAddresses'>[],
+  services: readonly Pick<ServiceView, 'name' | 'addresses' | 'publicAddresses' | 'isClosed'>[],
   paint: Palette,
   deploy?: Deploy,
 ): string {
@@ -122,8 +122,8 @@ export function briefRolloutText(
     doubts(rollout, paint),
     watchText(rollout, paint),
   ];
-  const at = (words: string, addresses: readonly string[] = []) =>
-    addresses.length === 0 ? '' : `${words} at ${printable(listed(addresses, 3))}\n`;
+  const at = (words: string, addresses: readonly string[] = [], more = '') =>
+    addresses.length === 0 ? '' : `${words} at ${printable(listed(addresses, 3))}${more}\n`;
   const isAlone = deploy?.withSpec === false;
   // Beside other rollouts, the last change in the cluster may be somebody else's.
   const undo = isAlone
@@ -135,7 +135,11 @@ export function briefRolloutText(
   return [
     ...(nodes.some(({ failure }) => failure !== null) ? [rolloutText(rollout, paint)] : summary),
     at(`Visitors reach ${deployed?.name}`, deployed?.publicAddresses),
-    ...services.map(({ name, addresses }) => at(`${name} is`, addresses)),
+    ...services.map(({ name, addresses, publicAddresses = [], isClosed }) => {
+      // Keycloak's own address is that of its load balancer.
+      const isPrivate = isClosed && !publicAddresses.includes(addresses?.[0] ?? '');
+      return at(`${name} is`, addresses, isPrivate ? ' (closed to undeclared clients)' : '');
+    }),
     from === 0 ? '' : `To undo it: ${undo}\n`,
   ].join('');
 }

@@ -157,6 +157,8 @@ export interface ServiceView extends ServiceSummary {
   readonly actions?: readonly ActionSummary[];
   /** The URLs or `host:port` that people open, the best first, of at most 10 nodes. Absent: none is known. */
   readonly addresses?: readonly string[];
+  /** Its own ports only admit the clients that the spec declares. Absent: some are public, or not yet closed. */
+  readonly isClosed?: boolean;
   /** The URLs at which load balancers lead to it, host names first. Absent: none does. */
   readonly publicAddresses?: readonly string[];
   /** Absent: its blueprint chooses none. */

@@ -7,6 +7,7 @@ import {
   type Logger,
   mayClose,
   policyKey,
+  publicPortsOf,
   readFirewallState,
   runningExposures,
   runsOn,
@@ -21,8 +22,8 @@ import type { Session } from '../nodes/session.js';
 import type { Targets } from '../nodes/targets.js';
 import type { Rollouts } from '../rollout/rollouts.js';
 import type { ServiceVersions } from '../rollout/service-versions.js';
-import { type LiveVersionsDeps, liveVersions } from './live-versions.js';
 import { lacksFirewall } from './host-ability.js';
+import { type LiveVersionsDeps, liveVersions } from './live-versions.js';
 import { PolicySender } from './policy-sender.js';
 
 /** Has the `Exposures`. Absent: no service has had rules yet. */
@@ -107,6 +108,17 @@ export class ClusterFirewall {
     this.#deps.logger.info({ services: names }, 'ports closed');
     await this.#sender.confirmed;
     return names;
+  }
+
+  /** Whether a service has ports, and refuses undeclared clients at all of them. */
+  isClosed(service: string): boolean {
+    const access = this.policy.services.find(({ name }) => name === service);
+    return (
+      access !== undefined &&
+      !access.recording &&
+      access.ports.length > 0 &&
+      publicPortsOf(access).length === 0
+    );
   }
 
   /** The nodes that have rules for a service: its own, and with `isLinked` those that it admits. */

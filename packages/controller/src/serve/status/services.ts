@@ -17,6 +17,8 @@ import {
 } from '@shoal/common';
 import { outsideScope } from '../../base/callers/outside-scope.js';
 import type { ResolvedScope } from '../../base/callers/resolved-scope.js';
+import type { ClusterFirewall } from '../../fleet/firewall/cluster-firewall.js';
+import { lacksFirewall } from '../../fleet/firewall/host-ability.js';
 import type { AgentClient } from '../../fleet/nodes/agent-client.js';
 import type { Nodes } from '../../fleet/nodes/nodes.js';
 import type { Rollouts } from '../../fleet/rollout/rollouts.js';
@@ -36,6 +38,8 @@ export interface ServicesDeps {
   readonly traffic: Pick<TrafficStorage, 'query' | 'recent' | 'receivingSince'>;
   readonly stats: Pick<StatStorage, 'query' | 'latest'>;
   readonly alerts: Pick<Alerts, 'notices'>;
+  /** Default: no service is closed. */
+  readonly firewall?: Pick<ClusterFirewall, 'isClosed'>;
   /** ms since the epoch. */
   readonly now: () => number;
 }
@@ -154,9 +158,12 @@ export class Services {
     // An owner needs the address of the load balancer, even if its nodes have nothing else in the scope.
     const entries = this.#deps.nodes.views().filter((node) => scope?.hasSiteOf(node.name) ?? true);
     const outer = publicAddresses(view.name, { spec, blueprints }, entries);
+    const isClosed =
+      this.#deps.firewall?.isClosed(view.name) && !nodes.some(({ facts }) => lacksFirewall(facts));
     return {
       ...view,
       ...(addresses.length > 0 && { addresses }),
+      ...(isClosed && { isClosed }),
       ...(outer.length > 0 && { publicAddresses: outer }),
     };
   }

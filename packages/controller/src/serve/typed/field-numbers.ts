@@ -515,7 +515,7 @@ export const fieldNumbers: FieldNumbers = {
   'SecretsRemoveRequest': 'name force',
   'SecretsRemoveResponse': 'name revisions',
   'SecretsSetRequest': 'name value',
-  'Service': 'name blueprint count members has_traffic traffic traffic_since notices nodes backends reports actions addresses charts public_addresses has_calls',
+  'Service': 'name blueprint count members has_traffic traffic traffic_since notices nodes backends reports actions addresses charts public_addresses has_calls is_closed',
   'ServiceCertificate': 'service path expires_at',
   'ServiceFile': 'path mode content',
   'ServiceFirewall': 'service state public_ports closed_ports admits closes_in scans visitors',

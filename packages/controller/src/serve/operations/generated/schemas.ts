@@ -5167,6 +5167,11 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
         description:
           'The URLs or `host:port` that people open, the best first, of at most 10 nodes. Absent: none is known.',
       },
+      isClosed: {
+        type: 'boolean',
+        description:
+          'Its own ports only admit the clients that the spec declares. Absent: some are public, or not yet closed.',
+      },
       publicAddresses: {
         type: 'array',
         items: { type: 'string' },
