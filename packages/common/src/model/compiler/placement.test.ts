@@ -15,14 +15,17 @@ t.test('nodes have the same placement when their manifests have the same content
   t.end();
 });
 
-t.test("a node's services keep the spec's order, but follow what they need, also by way of other nodes", async (t) => {
-  const services = {
-    lb: { blueprint: 'web', nodes: 'all', needs: ['api'] },
-    web: { blueprint: 'web', nodes: ['n1', 'n1'] },
-    api: { blueprint: 'web', nodes: ['n2'], needs: ['db'] },
-    logs: { blueprint: 'web', nodes: { site: 'rome' } },
-    db: { blueprint: 'web', nodes: ['n1'] },
-  } as const;
-  t.strictSame(orderedServicesOn({ services }, { name: 'n1', site: 'rome' }), ['db', 'lb', 'web', 'logs']);
-  t.strictSame(orderedServicesOn({ services }, { name: 'n3', site: 'oslo' }), ['lb']);
-});
+t.test(
+  "a node's services keep the spec's order, but follow what they need, also through other nodes",
+  async (t) => {
+    const services = {
+      lb: { blueprint: 'web', nodes: 'all', needs: ['api'] },
+      web: { blueprint: 'web', nodes: ['n1', 'n1'] },
+      api: { blueprint: 'web', nodes: ['n2'], needs: ['db'] },
+      logs: { blueprint: 'web', nodes: { site: 'rome' } },
+      db: { blueprint: 'web', nodes: ['n1'] },
+    } as const;
+    t.strictSame(orderedServicesOn({ services }, { name: 'n1', site: 'rome' }), ['db', 'lb', 'web', 'logs']);
+    t.strictSame(orderedServicesOn({ services }, { name: 'n3', site: 'oslo' }), ['lb']);
+  },
+);
