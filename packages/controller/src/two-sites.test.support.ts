@@ -151,6 +151,9 @@ export async function twoSites(t: Test, config: ControllerOptions['config'] = {}
     },
     async rollOut(spec, behavior = 'converge') {
       for (const agent of agents.values()) agent.behavior = behavior;
+      // A change waits for a rollback, whose offer the agents may have held too.
+      if (controller.parts.rollouts.current.some(({ status }) => status === 'undoing'))
+        for (const agent of agents.values()) agent.finishHeld();
       const { revision } = await controller.parts.specChanges.apply(
         { spec, file: 'cluster.yaml', reason: '', confirmed: true },
         admin,

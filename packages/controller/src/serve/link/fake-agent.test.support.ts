@@ -115,6 +115,7 @@ export class FakeAgent {
   #sequence = 0;
   /** Number of the last offer. */
   #attempt = 0;
+  #heldOffer: Offer__Output | undefined;
   #ended: Promise<Error | undefined> = Promise.resolve(undefined);
 
   constructor(address: string, identity: FakeIdentity) {
@@ -217,6 +218,7 @@ export class FakeAgent {
       return;
     }
     this.#attempt = attempt;
+    this.#heldOffer = this.behavior === 'hold' ? offer : undefined;
     const manifest = this.#manifestOf(offer, held);
     this.offers.push(manifest);
     this.#byHash.set(manifestHash(manifest), manifest);
@@ -264,8 +266,14 @@ export class FakeAgent {
     return manifestOfHead(headFor(head, node), content);
   }
 
+  /** Finishes its last offer, if it holds that. */
+  finishHeld(): void {
+    if (this.#heldOffer) this.finish(this.#heldOffer.hash, this.#heldOffer.revision);
+  }
+
   /** Reports that it runs a manifest. */
   finish(hash: string, revision: number): void {
+    this.#heldOffer = undefined;
     this.sendReport({
       state: 'IDLE',
       runningHash: hash,
