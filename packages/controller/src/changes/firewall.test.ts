@@ -70,15 +70,17 @@ t.test('a new caller gets its offer once it is admitted, and changes nothing in 
   const { cluster, a, b, apply, succeed, shop } = await setUp(t);
   const services = { shop: site('a', { publicPorts: [] }) };
   await succeed(services);
-  const [ofA, ofB] = [a.offers.length, b.offers.length];
+  const ofA = a.offers.length;
+  // The first revision's offer may still be on its way to b, which had no part in that rollout.
+  const withJobs = () => b.offers.filter((offer) => offer.services.some(({ name }) => name === 'jobs'));
   a.isSlow = true;
   const revision = await apply({ ...services, jobs: site('b', { needs: ['shop'] }) });
   await until('the new policy', () => shop()?.linked.includes('jobs'));
   await cluster.controller.parts.nodes.repeatOffers();
-  t.equal(b.offers.length, ofB);
+  t.same(withJobs(), []);
   a.isSlow = false;
   t.equal(await cluster.settled(revision), 'succeeded');
-  t.same([a.offers.length, b.offers.length], [ofA, ofB + 1]);
+  t.same([a.offers.length, withJobs().length], [ofA, 1]);
 });
 
 t.test('a port closes when its load balancer works, and not if that fails', async (t) => {
