@@ -117,8 +117,9 @@ t.test('bad input names its cause, and leaves the stand-alone server alone', asy
   );
   t.match(await refused({ [`${id}.javaHome`]: '/opt/java' }), 'is Java 8. Install Java 17 or newer');
 
+  await cluster.shoal(['secret', 'set', 'wrong-password'], { input: 'wrong' });
   t.match(
-    await refused({ [`${id}.databasePassword`]: 'wrong' }),
+    await refused({ [`${id}.databasePassword`]: { secret: 'wrong-password' } }),
     /can't use the database: .*authentication failed/,
   );
   t.match(
