@@ -21,7 +21,7 @@ def leak() -> None:
 
 
 def spin(seconds: float, processes: int) -> float:
-    """Returns the cores that the processes got. All use the same core, and leave the machine's others alone."""
+    """Returns the cores that the processes got. All use one core, and leave the others alone."""
     end = time.monotonic() + seconds
     children = []
     for _ in range(processes):
