@@ -322,7 +322,9 @@ t.test('no other secret is suggested for a missing one, inside or outside the sc
 
 t.test("a scope's status has no notices about API tokens", async (t) => {
   const gone: Actor = { name: 'gus', role: 'admin', door: 'http', credential: { kind: 'session', id: '1' } };
+  for (const name of ['gus', 'stays']) await call(admin, 'user.add', { name, role: 'admin' });
   await call(gone, 'api-token.create', { name: 'deploy-prod', role: 'viewer' });
-  t.match(JSON.stringify(await call(admin, 'status.get', {})), 'deploy-prod was issued by gus');
+  await call(admin, 'user.remove', { name: 'gus' });
+  t.match(JSON.stringify(await call(admin, 'status.get', {})), 'deploy-prod is suspended, because gus');
   t.notMatch(JSON.stringify(await call(web, 'status.get', {})), /deploy-prod|gus/);
 });
