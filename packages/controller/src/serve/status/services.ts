@@ -101,7 +101,9 @@ export class Services {
     scope?.check({ node: input.node });
     const service = await this.get(input.name, scope);
     const content = await rollouts.versions.presentContent();
-    const definitions = content?.blueprints.get(service.blueprint)?.reports ?? [];
+    // The view adds the version to the blueprint's name, so it isn't the key of the spec's blueprints.
+    const { blueprint = '' } = content?.spec.services[input.name] ?? {};
+    const definitions = content?.blueprints.get(blueprint)?.reports ?? [];
     return collectReport(input, definitions, service.nodes, async (node, report, timeoutMs) =>
       nodes.ask(node).serviceReport(input.name, report, timeoutMs),
     );
