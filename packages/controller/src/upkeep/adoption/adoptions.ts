@@ -89,9 +89,11 @@ export class Adoptions {
     const basedOn = this.#deps.rollouts.versions.latest;
     const before = basedOn === 0 ? '' : (await revisions.record(basedOn)).spec;
     const base = before || editYaml('', { cluster: clusterName, services: {} });
-    const { spec, trial, programs, secrets } = await propose(base, adoptable, { node, vault });
+    const { spec, programs, secrets } = await propose(base, adoptable, { node, vault });
     const tried =
-      programs.length === 0 ? { differences: [], warnings: [] } : await this.#dryRun(trial, node.name, actor);
+      programs.length === 0
+        ? { differences: [], warnings: [] }
+        : await this.#dryRun({ spec, secrets }, node.name, actor);
     const plan = {
       node: node.name,
       programs,
@@ -106,11 +108,14 @@ export class Adoptions {
   }
 
   async #dryRun(
-    spec: string,
+    { spec, secrets }: Pick<Proposal, 'spec' | 'secrets'>,
     name: string,
     actor: Actor,
   ): Promise<Pick<AdoptionPlan, 'differences' | 'warnings'>> {
-    const { nodes } = await this.#deps.planner.plan({ spec, file, onNodes: true, nodes: [name] }, actor);
+    const { nodes } = await this.#deps.planner.plan(
+      { spec, file, newSecrets: secrets, onNodes: true, nodes: [name] },
+      actor,
+    );
     const { differences = [], note = '' } = nodes.find(({ node }) => node === name) ?? {};
     const problems = [
       note,

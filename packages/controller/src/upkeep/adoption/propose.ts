@@ -21,8 +21,6 @@ export interface ProposalContext {
 /** A spec with adopted programs. */
 export interface Proposal {
   readonly spec: string;
-  /** The same with the values of new secrets, for a dry run before they are stored. Never shown. */
-  readonly trial: string;
   readonly programs: readonly AdoptedProgram[];
   /** Secrets that have to be stored, by name. */
   readonly secrets: Readonly<Record<string, string>>;
@@ -43,20 +41,9 @@ export async function propose(
   found: readonly FoundProgram[],
   context: ProposalContext,
 ): Promise<Proposal> {
-  let proposal: Proposal = { spec, trial: spec, programs: [], secrets: {} };
+  let proposal: Proposal = { spec, programs: [], secrets: {} };
   for (const program of found) proposal = await add(proposal, program, context);
   return proposal;
-}
-
-/** The two texts only differ by secrets, and editing a large one is slow. */
-async function edit(
-  before: Proposal,
-  changes: Record<string, unknown>,
-  trialChanges: Record<string, unknown>,
-) {
-  const spec = await editYamlAsync(before.spec, changes);
-  const isEqual = before.trial === before.spec && isDeepStrictEqual(changes, trialChanges);
-  return { spec, trial: isEqual ? spec : await editYamlAsync(before.trial, trialChanges) };
 }
 
 async function add(
@@ -78,7 +65,7 @@ async function add(
     const secrets = [...secretReferences(same?.params)].map(({ name }) => name);
     return {
       ...before,
-      ...(await edit(before, changes, changes)),
+      spec: await editYamlAsync(before.spec, changes),
       programs: [...before.programs, { ...summary, service: twin, joins: true, secrets }],
     };
   }
@@ -91,14 +78,13 @@ async function add(
     );
     return { key, name, value };
   });
-  const changes = (secrets: object) => ({
-    ...(others.length === 0 ? {} : { [`services.${earlier}.nodes`]: others }),
-    ...definition(services, service, node.name, found, secrets),
-  });
   const missing = named.filter(({ name, value }) => !vault.holds(name, value));
   const references = Object.fromEntries(named.map(({ key, name }) => [key, { secret: name }]));
   return {
-    ...(await edit(before, changes(references), changes(found.secrets))),
+    spec: await editYamlAsync(before.spec, {
+      ...(others.length === 0 ? {} : { [`services.${earlier}.nodes`]: others }),
+      ...definition(services, service, node.name, found, references),
+    }),
     programs: [
       ...before.programs,
       { ...summary, service, joins: false, secrets: named.map(({ name }) => name) },
