@@ -181,7 +181,7 @@ export class Commits {
       ...losses,
       ...removed,
       ...settingsWarnings(spec, owned),
-      ...(await networkWarnings(decided, running, this.#deps.nodes, input.subset?.services)),
+      ...networkWarnings(decided, running, this.#deps.nodes, input.subset?.services),
     ];
     const { number: revision, specHash, createdAt: at } = record;
     const created = allStaged([creation.staged({ actor, revision, at }), keySets]);

@@ -51,6 +51,7 @@ import {
 import { lacksFirewall } from '../fleet/firewall/host-ability.js';
 import type { LicenseKeeper } from '../fleet/license/license-keeper.js';
 import type { Nodes } from '../fleet/nodes/nodes.js';
+import { entryOf } from '../fleet/nodes/service-targets.js';
 import type { Rollouts } from '../fleet/rollout/rollouts.js';
 import { faultNotices } from '../records/blueprints/known-faults.js';
 import type { CertificateStore } from '../records/certificates/certificate-store.js';
@@ -185,10 +186,7 @@ export class SpecChecker {
     await this.#checkImmutable({ spec, blueprints }, document);
     await checkPorts(spec, blueprints, nodes.addressedPlaces(), document);
     const isRunning = (name: string, node: NodePlace): boolean =>
-      running.some(
-        ({ spec: { services } }) =>
-          Object.hasOwn(services, name) && runsOn(services[name] ?? { nodes: [] }, node),
-      );
+      running.some(({ spec }) => runsOn(entryOf(spec.services, name) ?? { nodes: [] }, node));
     await checkEnforcement({ spec, blueprints }, this.#withoutFirewall(), isRunning, document);
     await this.#checkFeatures({ spec, blueprints }, document);
     const texts = [...document.oddTexts(), ...warnings].map(formatProblem);

@@ -252,7 +252,7 @@ export class SpecPlanner {
         ...sharedUserWarnings(content.spec, blueprints, nodes.places()),
         ...ruleBypasses(balancersOf(content, nodes.places())).map(({ text }) => text),
         ...(await callWarnings(content, hosts, changed)),
-        ...(await networkWarnings(content, running, nodes, subset?.services)),
+        ...networkWarnings(content, running, nodes, subset?.services),
         ...Object.keys(spec.rollout?.rehearsal?.paths ?? {})
           .filter((name) => !Object.hasOwn(spec.services, name))
           .map((name) => `rollout.rehearsal.paths: unknown service "${name}"`),

@@ -27,7 +27,7 @@ const quotingFields = new Set(
 const hiderFor = memoizeLast((json: string) => secretHider(new Set(JSON.parse(json))));
 
 /**
- * An operation's answer or error, as the caller may see it. Specs from before 0.5.0 can have secrets as plain text. Agents
+ * An operation's answer or error, as the caller may see it. Stored revisions can have secrets as plain text. Agents
  * only hide the values of real secrets, so these are also hidden in drift, failures and logs.
  */
 export async function filterForViewers(

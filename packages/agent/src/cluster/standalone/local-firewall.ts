@@ -7,6 +7,7 @@ import {
   listed,
   mayClose,
   type NodeWithAddress,
+  refusalMs,
   runningExposures,
   SerialQueue,
   type SpecContent,
@@ -25,9 +26,6 @@ export interface LocalFirewallDeps {
   readonly running: () => readonly string[];
   readonly logger: Logger;
 }
-
-/** A refusal is a problem for this long, ms. */
-const refusalMs = 3_600_000;
 
 /** Does for a standalone host what the controller does for its nodes: makes the policy, and closes what has recorded nobody. */
 export class LocalFirewall {

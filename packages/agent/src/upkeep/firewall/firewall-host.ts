@@ -1,9 +1,9 @@
 import { existsSync } from 'node:fs';
-import { mkdir, rm } from 'node:fs/promises';
-import { dirname } from 'node:path';
-import { containerName, listIfExists, readIfExists, writeFileAtomic } from '@shoal/common';
+import { rm } from 'node:fs/promises';
+import { containerName, listIfExists } from '@shoal/common';
 import { mustRun } from '../../converge/context/step-handler.js';
 import type { RunCommand } from '../../host/command.js';
+import { writeChanged } from '../../host/write-changed.js';
 import { isInstalled } from '../../supervise/launch.js';
 import { containersUnknown, firewallDirectory, firewallUnit, loader, ruleFiles, unitFiles } from './files.js';
 import type { Identity } from './identities.js';
@@ -117,15 +117,4 @@ export class FirewallHost {
     await this.#run(command, { ...limit, onOutput: (chunk) => void chunks.push(chunk) });
     return Buffer.concat(chunks).toString();
   }
-}
-
-async function writeChanged(files: ReadonlyMap<string, string>): Promise<boolean> {
-  let isChanged = false;
-  for (const [path, text] of files) {
-    if ((await readIfExists(path)) === text) continue;
-    await mkdir(dirname(path), { recursive: true });
-    await writeFileAtomic(path, text, { mode: 0o644 });
-    isChanged = true;
-  }
-  return isChanged;
 }

@@ -2,10 +2,11 @@ import { createPrivateKey, createPublicKey, randomBytes } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { mkdir, rm } from 'node:fs/promises';
 import { dirname } from 'node:path';
-import { isTunnelKey, type NetworkPlan, readIfExists, writeFileAtomic } from '@shoal/common';
+import { isTunnelKey, type NetworkPlan, readIfExists } from '@shoal/common';
 import { mustRun } from '../../converge/context/step-handler.js';
 import type { RunCommand } from '../../host/command.js';
 import { isRedHat } from '../../host/host-facts.js';
+import { writeChanged } from '../../host/write-changed.js';
 import { tunnelInterface } from '../../membership/own-address.js';
 import { isInstalled } from '../../supervise/launch.js';
 import { changeUnit } from '../../supervise/systemctl.js';
@@ -81,14 +82,11 @@ export class NetworkHost {
     await mkdir(networkDirectory, { recursive: true, mode: 0o700 });
     const privateKey = hasTunnel ? await this.#privateKey() : undefined;
     const files = networkFiles(setup, privateKey);
-    const written: string[] = [];
-    for (const [path, text] of [
-      [ownerFile, this.#dataDir],
-      [stateFile, JSON.stringify(state)],
-      ...files,
-    ] as const)
-      if (await writeChanged(path, text)) written.push(path);
-    if (this.#loaded.size === 0 && written.length === 0) this.#loaded = files;
+    const isWritten = await writeChanged(
+      [[ownerFile, this.#dataDir], [stateFile, JSON.stringify(state)], ...files],
+      isPrivate,
+    );
+    if (this.#loaded.size === 0 && !isWritten) this.#loaded = files;
     const isChanged = (path: string): boolean => this.#loaded.get(path) !== files.get(path);
     const isSame = ![...files.keys()].some(isChanged);
     if (!isSame || !(await this.#holds(setup))) {
@@ -161,15 +159,11 @@ export class NetworkHost {
 
   async #privateKey(): Promise<string> {
     const key = (await this.#storedKey()) ?? randomBytes(32).toString('base64');
-    await writeChanged(keyFile, `${key}\n`);
+    await writeChanged([[keyFile, `${key}\n`]], isPrivate);
     return key;
   }
 }
 
-async function writeChanged(path: string, text: string): Promise<boolean> {
-  if ((await readIfExists(path)) === text) return false;
-  const isPrivate = path === tunnelFile || path.startsWith(networkDirectory);
-  await mkdir(dirname(path), { recursive: true, ...(isPrivate && { mode: 0o700 }) });
-  await writeFileAtomic(path, text, { mode: isPrivate ? 0o600 : 0o644 });
-  return true;
+function isPrivate(path: string): boolean {
+  return path === tunnelFile || path.startsWith(networkDirectory);
 }

@@ -5,6 +5,7 @@ import type { BlueprintKind } from '../kinds/blueprint-kinds.js';
 import type { Edge } from '../references/service-edges.js';
 import { serviceGraph } from '../references/service-graph.js';
 import type { ServiceSpec } from '../spec/spec.js';
+import { textsOf } from '../template/template-texts.js';
 
 /** Why the firewall admits one service to another. */
 export interface Link {
@@ -19,18 +20,13 @@ export interface Link {
 /** Blueprints that lead the programs on their nodes to the store that their parameter `service` names. */
 export const clientKinds: readonly BlueprintKind[] = ['key-value-client', 'directory-client'];
 
-/** The kind of a service's blueprint; `other` if there is no such service. */
-export function kindIn({ spec, blueprints }: SpecContent, name: string): BlueprintKind {
-  return kindOf(blueprints.get(spec.services[name]?.blueprint ?? ''));
-}
-
 /** The links that start at a service, by the graph's edges. */
 export function linksFrom(from: string, content: SpecContent): Link[] {
   const graph = serviceGraph(content);
   const service = content.spec.services[from];
   const base = service?.extends;
   const edges = graph.from(from);
-  const kind = kindIn(content, from);
+  const kind = kindOf(content.blueprints.get(service?.blueprint ?? ''));
   const roleOf = (edge: Edge): Link['as'] => {
     if (edge.kind === 'backend') return 'balancer';
     if (edge.reference !== undefined || clientKinds.includes(kind)) return 'caller';
@@ -61,15 +57,10 @@ export interface LiteralAddress {
 
 const hostAndPort = /(?<![\w.-])(?:([\w.-]{1,253})|\[([\da-f:]{2,39})\]):(\d{2,5})(?![\d.])/gi;
 
-function textsIn(value: unknown): string[] {
-  if (typeof value === 'string') return [value];
-  return typeof value === 'object' && value !== null ? Object.values(value).flatMap(textsIn) : [];
-}
-
 /** Each `HOST:PORT` in a service's parameters: in variables, or in the files of an adopted load balancer. */
 export const literalAddresses: (service: ServiceSpec) => readonly LiteralAddress[] = memoizeByIdentity(
   ({ params, perSite, perNode, tasks }: ServiceSpec) =>
-    textsIn([params, perSite, perNode, tasks]).flatMap((text) =>
+    [...textsOf([params, perSite, perNode, tasks], [])].flatMap(({ text }) =>
       [...text.matchAll(hostAndPort)].map(([, name, v6 = '', port]) => ({
         host: (name ?? v6).toLowerCase(),
         port: Number(port),

@@ -1,5 +1,6 @@
 import { groupBy } from '../../base/maps.js';
 import type { BlueprintKind } from '../kinds/blueprint-kinds.js';
+import { type NodePlace, runsOn } from '../manifest/resolve-params.js';
 import type { ListeningPort } from '../ports/listening-port.js';
 import type { NodeSelector } from '../spec/spec.js';
 
@@ -102,6 +103,11 @@ export function policyFor(own: ReadonlySet<string>, { services, nodes }: Firewal
   const needed = services.filter(({ linked }) => linked.some((name) => own.has(name)));
   const names = new Set(needed.flatMap(({ name, linked }) => (own.has(name) ? linked : name)));
   return { services: needed, nodes: Object.fromEntries([...names].map((name) => [name, nodes[name] ?? []])) };
+}
+
+/** Whether a service runs on a node, or is about to. */
+export function isPlacedOn({ nodes }: FirewallPolicy, service: string, place: NodePlace): boolean {
+  return nodes[service]?.some((selector) => runsOn({ nodes: selector }, place)) ?? false;
 }
 
 /** The policy with the ports that nodes have found, so that the admitted hosts guard those too. */

@@ -23,6 +23,9 @@ export interface Visitor {
   readonly lastAt: Timestamp;
 }
 
+/** A refusal is a problem for this long, ms. */
+export const refusalMs = 3_600_000;
+
 /** What an agent reports about its host's firewall. */
 export interface FirewallState {
   /** Of the policy that it has last tried to load. Empty: it has none. */

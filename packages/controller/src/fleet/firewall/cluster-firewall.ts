@@ -4,13 +4,13 @@ import {
   type Exposures,
   type FirewallPolicy,
   type FirewallState,
+  isPlacedOn,
   type Logger,
   mayClose,
   policyKey,
   publicPortsOf,
   readFirewallState,
   runningExposures,
-  runsOn,
   SerialQueue,
   withClosed,
   withUndeclared,
@@ -124,10 +124,10 @@ export class ClusterFirewall {
   /** The nodes that have rules for a service: its own, and with `isLinked` those that it admits. */
   nodesOf(service: string, isLinked: boolean): string[] {
     const { linked = [] } = this.policy.services.find(({ name }) => name === service) ?? {};
-    const selectors = (isLinked ? linked : [service]).flatMap((name) => this.policy.nodes[name] ?? []);
+    const names = isLinked ? linked : [service];
     return this.#deps.nodes
       .places()
-      .flatMap((place) => (selectors.some((nodes) => runsOn({ nodes }, place)) ? place.name : []));
+      .flatMap((place) => (names.some((name) => isPlacedOn(this.policy, name, place)) ? place.name : []));
   }
 
   /** What the connected nodes have reported, by node. The nodes `asked` collect their visitors first. */

@@ -3,11 +3,11 @@ import {
   type FirewallPolicy,
   type FirewallState,
   firstOfEach,
+  isPlacedOn,
   isPublicAddress,
   type NodeWithAddress,
   plainText,
   publicPortsOf,
-  runsOn,
   type ServiceAccess,
   type ServiceFirewallView,
   type Visitor,
@@ -70,9 +70,7 @@ export function serviceView(access: ServiceAccess, snapshot: FirewallSnapshot): 
   const numbers = (some: ServiceAccess['ports']) =>
     [...new Set(some.map(({ port }) => port))].sort((a, b) => a - b);
   const publicPorts = numbers(publicPortsOf(access));
-  const own = recording
-    ? nodes.filter((node) => policy.nodes[name]?.some((one) => runsOn({ nodes: one }, node)))
-    : [];
+  const own = recording ? nodes.filter((node) => isPlacedOn(policy, name, node)) : [];
   const times = [...states.values()].flatMap((state) => state.recording[name] ?? []);
   const isWatched =
     own.length > 0 && own.every((node) => states.get(node.name)?.recording[name] !== undefined);

@@ -3,12 +3,10 @@ import {
   formatDuration,
   listed,
   type Notice,
+  refusalMs,
   type ServiceFirewallView,
   type VisitorView,
 } from '@shoal/common';
-
-/** A refusal is a problem for this long, ms. */
-const refusalMs = 3_600_000;
 
 /** Those that deserve attention. Refusals from the internet are only counted. */
 export function recentRefusals(visitors: readonly VisitorView[], now: number): VisitorView[] {
@@ -23,6 +21,11 @@ function clientsText(visitors: readonly VisitorView[]): string {
   return `${listed(clients, 3)}. To admit ${clients.length === 1 ? 'it' : 'them'}: ${listed(remedies, 3, '; ')}`;
 }
 
+function closeAction(...services: string[]) {
+  const command = ['shoal firewall close', ...services].join(' ');
+  return { code: 'firewall-close', text: 'Refuse them now', command, link: null };
+}
+
 function ofService({ service, visitors }: ServiceFirewallView, now: number): Notice[] {
   const subject = { kind: 'service', name: service } as const;
   const show = {
@@ -31,18 +34,12 @@ function ofService({ service, visitors }: ServiceFirewallView, now: number): Not
     command: `shoal firewall show ${service}`,
     link: null,
   };
-  const close = {
-    code: 'firewall-close',
-    text: 'Refuse them now',
-    command: `shoal firewall close ${service}`,
-    link: null,
-  };
   const recorded = visitors.filter(({ outcome }) => outcome === 'recorded');
   const refused = recentRefusals(visitors, now);
   const notices: Notice[] = [];
   if (recorded.length > 0) {
     const text = `${service} stays open, because it has clients that the spec doesn't declare: ${clientsText(recorded)}`;
-    notices.push(createNotice({ code: 'ports-open', subject, text, actions: [show, close] }));
+    notices.push(createNotice({ code: 'ports-open', subject, text, actions: [show, closeAction(service)] }));
   }
   if (refused.length > 0) {
     const text = `The firewall of ${service} has refused ${clientsText(refused)}`;
@@ -66,15 +63,9 @@ export function firewallNotices(services: readonly ServiceFirewallView[], now: n
     5,
   );
   const text = `The firewall is recording who connects to ${names}. If only declared clients do, it refuses all others ${when}`;
-  const close = {
-    code: 'firewall-close',
-    text: 'Refuse them now',
-    command: 'shoal firewall close',
-    link: null,
-  };
   const subject = { kind: 'network', name: '' } as const;
   return [
     ...notices,
-    createNotice({ code: 'ports-recording', severity: 'info', subject, text, actions: [close] }),
+    createNotice({ code: 'ports-recording', severity: 'info', subject, text, actions: [closeAction()] }),
   ];
 }

@@ -1,4 +1,4 @@
-import { type FirewallPolicy, getOrAdd, type NodePlace, policyFor, runsOn, sha256 } from '@shoal/common';
+import { type FirewallPolicy, getOrAdd, isPlacedOn, type NodePlace, policyFor, sha256 } from '@shoal/common';
 import type { Nodes } from '../nodes/nodes.js';
 import type { Session } from '../nodes/session.js';
 import type { Targets } from '../nodes/targets.js';
@@ -17,10 +17,8 @@ interface Part {
 const longestWaitMs = 10_000;
 
 /** The services that run on a node, or are about to. */
-export function servicesAt(place: NodePlace, { nodes }: FirewallPolicy): string[] {
-  return Object.keys(nodes).filter((name) =>
-    nodes[name]?.some((selector) => runsOn({ nodes: selector }, place)),
-  );
+export function servicesAt(place: NodePlace, policy: FirewallPolicy): string[] {
+  return Object.keys(policy.nodes).filter((name) => isPlacedOn(policy, name, place));
 }
 
 /** Gives each connected node its part of the policy, and knows when all have loaded a new one. */

@@ -2,12 +2,12 @@ import {
   admitsVisitor,
   compilePolicy,
   type FirewallPolicy,
+  isPlacedOn,
   type Loss,
   listed,
   policyKey,
   portRule,
   publicPortsOf,
-  runsOn,
   type ServiceAccess,
   type SpecContent,
   versionsIn,
@@ -86,9 +86,7 @@ export class PortChanges {
       ...new Set(narrowed.flatMap(({ name }) => firewall.nodesOf(name, false))),
     ]);
     const hostsOf = (service: string): string[] =>
-      nodes.flatMap(
-        (node) => (after.nodes[service]?.some((one) => runsOn({ nodes: one }, node)) && node.address) || [],
-      );
+      nodes.flatMap((node) => (isPlacedOn(after, service, node) && node.address) || []);
     return narrowed.flatMap((access): Loss | [] => {
       const clients = visitorsAt(access, { policy: before, nodes, states }, (visitor) => {
         const port = access.ports.find(

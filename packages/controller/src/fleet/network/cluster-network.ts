@@ -60,7 +60,7 @@ export class ClusterNetwork {
   #isWanted = false;
   #isOutdated = true;
   #obstacles: { readonly texts: readonly string[]; readonly since: number } | undefined;
-  #exposure: { readonly key: readonly unknown[]; readonly notices: Promise<Notice[]> } | undefined;
+  #exposure: { readonly key: readonly unknown[]; readonly notices: Notice[] } | undefined;
   #timer: NodeJS.Timeout | undefined;
 
   constructor(deps: ClusterNetworkDeps) {
@@ -109,7 +109,7 @@ export class ClusterNetwork {
       isSettled: isSettled && this.#isWanted === (phase === 'on'),
       isEncrypted: this.#isEncrypted,
       obstacles: this.#obstacles?.texts ?? [],
-      exposure: await this.#exposed(),
+      exposure: this.#exposed(),
       nodes: this.#nodes.map(({ name, site, address, isConnected, state }) => ({
         ...{ name, site, address, connected: isConnected },
         privateAddress: plainText(state?.privateHost ?? '', 64),
@@ -129,9 +129,9 @@ export class ClusterNetwork {
     return first === undefined ? undefined : notice('tunnel-failing', text, 'critical');
   }
 
-  async notices(): Promise<Notice[]> {
+  notices(): Notice[] {
     const failure = this.#failure();
-    return [...(failure ? [failure] : this.#progressNotices()), ...(await this.#exposed())];
+    return [...(failure ? [failure] : this.#progressNotices()), ...this.#exposed()];
   }
 
   #progressNotices(): Notice[] {
@@ -170,9 +170,9 @@ export class ClusterNetwork {
     return this.#contents.at(-1)?.spec.network ?? {};
   }
 
-  #exposed(): Promise<Notice[]> {
+  #exposed(): Notice[] {
     const content = this.#contents.at(-1);
-    if (content === undefined) return Promise.resolve([]);
+    if (content === undefined) return [];
     const isCovered = this.#isWanted || this.#setting.encryption !== 'none';
     const places = this.#nodes.map(({ name, site, address }) => `${name} ${site} ${address}`).join();
     const key = [content.spec, isCovered, places];

@@ -16,12 +16,12 @@ import { linksWithoutTunnel } from './plain-link-guard.js';
 type Content = Pick<RevisionContent, 'spec' | 'blueprints'>;
 
 /** Plain traffic, unless `isCovered` by a tunnel or a VPN. `only`: of these services. */
-export async function exposureNotices(
+export function exposureNotices(
   content: Content,
   nodes: readonly NodeWithAddress[],
   isCovered: boolean,
   only?: readonly string[],
-): Promise<Notice[]> {
+): Notice[] {
   const isMeant = (service: string): boolean => only?.includes(service) ?? true;
   const links = isCovered
     ? []
@@ -32,18 +32,16 @@ export async function exposureNotices(
 }
 
 /** What a plan or a change says about the network. `before`: what runs so far. */
-export async function networkWarnings(
+export function networkWarnings(
   content: Content,
   before: Content | undefined,
   directory: NetworkNodes,
   only?: readonly string[],
-): Promise<string[]> {
+): string[] {
   const nodes = networkNodes(directory);
   const { encryption } = content.spec.network ?? {};
   const hasTunnel = nodes.some(({ state }) => state?.phase === 'on' || state?.phase === 'moved');
-  const exposed = (await exposureNotices(content, nodes, encryption !== 'none', only)).map(
-    ({ text }) => text,
-  );
+  const exposed = exposureNotices(content, nodes, encryption !== 'none', only).map(({ text }) => text);
   const waiting = linksWithoutTunnel(content, before, nodes);
   if (waiting.length > 0) {
     const text = `Traffic ${linksText(waiting)} needs the tunnel between nodes, which isn't ready. Until it is, this change can't be applied. See why: shoal network`;
