@@ -115,13 +115,14 @@ t.test('a rollout that needs only outdated agents says so, and lets their upgrad
     };
     await finish('prepare');
     await finish('work', () => runAs(agent, version));
+    t.equal(bodyOf(a), 'one', 'nor for an upgraded agent, because a failure would take it back');
     await finish('check');
-    await until('the manifest', () => bodyOf(agent) === 'two');
   }
   await until('the end of the run', async () => (await parts.maintenance.get())?.status === 'succeeded');
   await until('both nodes', async () =>
     (await rollout(2)).nodes.every(({ status }) => status === 'succeeded'),
   );
+  t.same([a, b].map(bodyOf), ['two', 'two']);
 });
 
 t.test('a paused rollout stays paused while its remaining agents are outdated', async (t) => {

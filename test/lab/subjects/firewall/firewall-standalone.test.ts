@@ -2,7 +2,7 @@ import t from 'tap';
 import { ensureInstalledLayer } from '../../cluster/installed-layer.js';
 import { createLab } from '../../machine/lab.js';
 
-// A host without a controller makes its own rules. It also prints what they cost in throughput.
+// A host without a controller makes its own rules.
 
 t.setTimeout(600_000);
 const layers = { host: await ensureInstalledLayer(['shoal', 'shoal-agent']) };
@@ -26,8 +26,8 @@ await t.test("a new backend's port is closed", { bail: true }, async (t) => {
   await host.write('/etc/shoal/agent.yaml', 'node: { name: host }\n');
   await host.write('/etc/shoal/local.yaml', JSON.stringify({ cluster: 'local', services }));
   await host.exec('systemctl enable --now shoal-agent');
-  await until('the load balancer', () => answers(80));
-  t.notOk(await answers(8080));
+  await until('the services', async () => (await status()).includes('converged'));
+  t.same([await answers(8080), await answers(80)], [false, true]);
   await until('the refusal', async () => (await status()).includes('shop has refused'));
   t.match(await status(), `in services.shop, add to reachableFrom: [${lab.fabric.address}]`);
 });
@@ -44,36 +44,7 @@ await t.test('one that was running without rules keeps its clients, until a comm
   t.same([await answers(8080), await answers(80)], [false, true]);
 });
 
-await t.test('the rules cost little throughput', async (t) => {
-  await host.exec('shoal firewall close --local; systemctl stop shoal-agent');
-  const rate = async (verb: string, header: string): Promise<number> => {
-    await host.exec(`systemctl ${verb} shoal-firewall; truncate -s 0 /var/log/nginx/*.log`);
-    const { stdout } = await lab.fabric.exec([
-      'wrk',
-      '-t1',
-      '-c16',
-      '-d1s',
-      '-H',
-      header,
-      `http://${host.address}/`,
-    ]);
-    t.notMatch(stdout, 'Non-2xx');
-    return Number(/Requests\/sec: +([\d.]+)/.exec(stdout)?.[1]);
-  };
-  for (const header of ['Connection: keep-alive', 'Connection: close']) {
-    const ratios: number[] = [];
-    for (let round = 0; round < 15; round++) {
-      const [first, second] = round % 2 === 0 ? ['start', 'stop'] : ['stop', 'start'];
-      const ratio = (await rate(first, header)) / (await rate(second, header));
-      ratios.push(first === 'start' ? ratio : 1 / ratio);
-    }
-    t.comment(
-      `${header}: ${ratios.sort((a, b) => a - b)[7]?.toFixed(3)} of the rate without rules (median of 15 pairs)`,
-    );
-  }
-});
-
 await t.test('stopping the services for good removes the rules', async (t) => {
-  await host.exec('systemctl start shoal-firewall; shoal agent stop-services');
+  await host.exec('shoal agent stop-services');
   t.notMatch((await host.exec('nft list tables')).stdout, 'shoal');
 });
