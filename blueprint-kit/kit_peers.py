@@ -75,16 +75,20 @@ def tls_of(purpose: ssl.Purpose, *_changed_at: int) -> ssl.SSLContext:
 
 @dataclass(frozen=True)
 class Calls:
-    # The name in the service's certificate.
+    # The name that clients verify. Other services' certificates can have it too.
     hostname: str
     port: int
+
+    def peer_name(self) -> str:
+        """What a peer's certificate must have. During an upgrade, the program is written before the file."""
+        return str(read("peers.json").get("peerName", self.hostname))
 
     def ask(self, address: str, name: str, question: Any = None, timeout: float = 5) -> Any:
         """Raises Refused with the other node's reason, and OSError if that doesn't answer."""
         connection = HTTPConnection(self.hostname, self.port)
         try:
             connection.sock = socket.create_connection((address, self.port), min(timeout, 5))
-            connection.sock = tls().wrap_socket(connection.sock, server_hostname=self.hostname)
+            connection.sock = tls().wrap_socket(connection.sock, server_hostname=self.peer_name())
             connection.sock.settimeout(timeout)
             connection.request("POST", f"/{name}", json.dumps(question).encode())
             response = connection.getresponse()
@@ -99,7 +103,7 @@ class Calls:
 
     def serve(self, address: str, answers: dict[str, Callable[[Any], Any]]) -> None:
         """Answers in the background. Questions and answers are JSON; a function can raise Refused."""
-        hostname = self.hostname
+        peer_name = self.peer_name
 
         class Handler(QuietHandler):
             def setup(self) -> None:
@@ -116,8 +120,9 @@ class Calls:
                 if not 0 < size <= MAX_QUESTION_BYTES:
                     raise Refused("the question is empty or too large")
                 question = self.rfile.read(size)
-                if ("DNS", hostname) not in self.request.getpeercert().get("subjectAltName", ()):
-                    raise Refused(f"the certificate isn't for {hostname}")
+                name = peer_name()
+                if ("DNS", name) not in self.request.getpeercert().get("subjectAltName", ()):
+                    raise Refused(f"the certificate isn't for {name}")
                 if self.path[1:] not in answers:
                     raise Refused(f"unknown question {self.path[1:]}; the other node runs another version")
                 return answers[self.path[1:]](json.loads(question))

@@ -33,9 +33,9 @@ const lab = (name) => import(`../test/dist/lab/${name}`);
 /** What takes minutes is made here, because a test's time is limited. Keys are parts of the files' names. */
 const slowParts = {
   'hosts-rpm': async () => (await lab('cluster/rpm-layer.js')).ensureRpmLayer(),
-  'identity-|logs-blueprints|/postgresql/|apps-miniflux|apps-actions|/upgrade-|outage-|operate-disruptions':
+  'identity-|logs-blueprints|/postgresql/|apps-miniflux|apps-actions|/upgrade-|outage-|operate-disruptions|peer-names-postgresql':
     async () => (await lab('cluster/postgresql-layer.js')).ensurePostgresqlLayers(),
-  'directory-|logs-blueprints|redis-versions|apps-actions|outage-(removed|expired|new-clients)|postgresql-removed|manual-directory|locations-nat':
+  'directory-|logs-blueprints|redis-versions|apps-actions|outage-(removed|expired|new-clients)|postgresql-removed|manual-directory|locations-nat|peer-names-directory':
     async () => (await lab('subjects/directory/directory-lab.js')).ensureDirectoryLayers(),
   'postgresql-major-upgrade': async () => (await lab('cluster/postgresql-layer.js')).ensureUpgradableLayers(),
   'postgresql-versions|postgresql-proxy': async () =>
@@ -125,8 +125,8 @@ const slowParts = {
     const { releasedPackages, releaseBeforeLast } = await lab('cluster/released-packages.js');
     await releasedPackages(releaseBeforeLast);
   },
-  'upgrade-(last|older|return|open)|(requests|teams|engine)-upgrade|requests-drain|engine-idle': async () =>
-    (await lab('cluster/released-packages.js')).releasedPackages(),
+  'upgrade-(last|older|return|open)|(requests|teams|engine)-upgrade|requests-drain|engine-idle|peer-names-':
+    async () => (await lab('cluster/released-packages.js')).releasedPackages(),
   'operate-export|busy-collector': () => script('programs/otel-collector.mjs', '--install'),
   'calls-grpc': () => script('programs/grpc-server.mjs', '--install'),
 };

@@ -14,14 +14,13 @@ parameters:
     default: ""
     examples: [{ certificate: files }]
     description: >-
-      TLS certificate of the nodes, issued by the cluster's CA for the name in hostname. Give it to no other service. If
-      empty, Shoal creates one
+      TLS certificate of the nodes, issued by the cluster's CA for the name in hostname. If empty, Shoal creates one
   hostname:
     type: string
     pattern: "^[a-z0-9][a-z0-9.-]{0,252}$"
     expected: a host name in lower case
     default: files.internal
-    description: Host name in the service's certificate, by which its nodes recognize each other
+    description: Host name in the service's certificate
   folders:
     type: object
     maxProperties: 50

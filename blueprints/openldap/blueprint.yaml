@@ -13,14 +13,13 @@ parameters:
     certificateFor: hostname
     examples: [{ certificate: openldap }]
     description: >-
-      TLS certificate of the nodes, issued by the cluster's CA for the name in hostname. Give it to no other service
+      TLS certificate of the nodes, issued by the cluster's CA for the name in hostname
   hostname:
     type: string
     pattern: "^[a-z0-9][a-z0-9.-]{0,252}$"
     expected: a host name in lower case
     default: openldap.internal
-    description: >-
-      Host name in the service's certificate, by which its nodes recognize each other. Clients can verify it too
+    description: Host name in the service's certificate, which clients can verify
   suffix:
     type: string
     pattern: "^(dc|o|ou)=[A-Za-z0-9._-]+( [A-Za-z0-9._-]+)*(,(dc|o|ou|c|l|st)=[A-Za-z0-9._-]+( [A-Za-z0-9._-]+)*)*$"

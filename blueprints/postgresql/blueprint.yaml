@@ -18,13 +18,13 @@ parameters:
     certificateFor: hostname
     examples: [{ certificate: postgresql }]
     description: >-
-      TLS certificate of the nodes, issued by the cluster's CA for the name in hostname. Give it to no other service
+      TLS certificate of the nodes, issued by the cluster's CA for the name in hostname
   hostname:
     type: string
     pattern: "^[a-z0-9][a-z0-9.-]{0,252}$"
     expected: a host name in lower case
     default: postgresql.internal
-    description: Host name in the service's certificate, which its nodes and clients verify. It can't be changed later
+    description: Host name in the service's certificate, which clients verify. It can't be changed later
   majorVersion:
     type: integer
     enum: [0, 15, 16, 17, 18]
@@ -218,6 +218,7 @@ steps:
   #program kit_disk.py stalls.py watchdog.py tcp_table.py lost_clients.py
   #program sizing.py wal_retention.py scram.py passwords.py lower_limit.py
   #program postmaster.py reverts.py etcd_process.py monitor.py serve.py start.py commands.py main.py
+  #helper peer_name.py
   - { id: command, type: file, path: "{{ command }}", template: command.sh.liquid, mode: "0755" }
   - id: rewind
     type: file
@@ -280,7 +281,7 @@ steps:
   - id: stunnel-conf
     type: file
     path: "{{ config }}/stunnel.conf"
-    notify: restart
+    notify: reload
     content: |
       foreground = yes
       pid =
@@ -294,7 +295,7 @@ steps:
       CAfile = {{ config }}/ca.pem
       {% if certificates[params.certificate].crl %}CRLfile = {{ config }}/crl.pem{% endif %}
       verifyChain = yes
-      checkHost = {{ params.hostname }}
+      checkHost = {{ certificates[params.certificate].peerName | default: params.hostname }}
   - {
       id: settings,
       type: file,
@@ -347,6 +348,17 @@ steps:
     check: ["{{ command }}", has-limit]
     command: ["{{ command }}", lower-limit]
     timeout: 5m
+  # In the background, because it waits for as long as the majority depends on this node.
+  - id: peer-name
+    type: exec
+    check: [sh, -c, 'systemctl is-active -q "$1_etcd-restart" || "$0" has-peer-name', "{{ command }}", "{{ unit }}"]
+    command:
+      - systemd-run
+      - --collect
+      - --unit={{ unit }}_etcd-restart
+      - sh
+      - -c
+      - "! {{ command }} await-etcd-turn || systemctl try-restart {{ unit }}-etcd.service"
   - { id: run, type: service, validate: ["{{ command }}", load] }
 
 process:

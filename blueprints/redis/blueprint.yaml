@@ -15,13 +15,13 @@ parameters:
     certificateFor: hostname
     examples: [{ certificate: redis }]
     description: >-
-      TLS certificate of the nodes, issued by the cluster's CA for the name in hostname. Give it to no other service
+      TLS certificate of the nodes, issued by the cluster's CA for the name in hostname
   hostname:
     type: string
     pattern: "^[a-z0-9][a-z0-9.-]{0,252}$"
     expected: a host name in lower case
     default: redis.internal
-    description: Host name in the service's certificate, which its nodes and clients verify. It can't be changed later
+    description: Host name in the service's certificate, which clients verify. It can't be changed later
   password:
     type: string
     minLength: 1
@@ -176,10 +176,11 @@ steps:
   - { id: config, type: directory, path: "{{ config }}" }
   - { id: program, type: directory, path: "{{ program }}" }
   #program kit_disk.py kit_disk_watch.py kit_restore.py kit_storage.py
-  #program kit_backups.py kit_command.py kit_host.py kit_http.py kit_monitor.py kit_peers.py kit_probe.py redis_tunnel.py
+  #program kit_backups.py kit_command.py kit_host.py kit_http.py kit_monitor.py kit_probe.py redis_tunnel.py
   #program kit_logins.py kit_password.py peer_password.py
   #program backups.py group.py judge.py local.py main.py monitor.py node.py sentinel.py start.py
   #program switchover.py
+  #helper kit_peers.py
   - { id: command, type: file, path: "{{ command }}", template: command.sh.liquid, mode: "0755" }
 
   - {
@@ -370,6 +371,11 @@ steps:
   - { id: enable-monitor, type: unit, unit: "{{ unit }}-monitor.service", enabled: true }
   - { id: enable-tunnel, type: unit, unit: "{{ unit }}-tunnel.service", enabled: true }
   - { id: enable, type: unit, unit: "{{ unit }}.service", enabled: true }
+  # Of the running processes, only the monitor has this module. Redis keeps serving.
+  - id: restart-monitor
+    type: exec
+    check: [sh, -c, '[ -e "$1" ] && ! [ "$0" -nt "$1" ]', "{{ program }}/kit_peers.py", "{{ config }}/monitor-restarted"]
+    command: [sh, -c, 'systemctl try-restart "$0" && touch "$1"', "{{ unit }}-monitor.service", "{{ config }}/monitor-restarted"]
 
   #include shared/backups/off-site-steps.yaml user="'redis'" paths="none | push: backups" volumes="none" holdsBackups="true"
   - {

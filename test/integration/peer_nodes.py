@@ -33,6 +33,8 @@ def run(*command, **options):
 
 
 class Node:
+    peer_name = "own.peers.shoal.internal"
+
     def __init__(self, root, name, address):
         self.name, self.address, self.root = name, address, root / name
         self._units = {}
@@ -59,7 +61,7 @@ class Node:
             "-addext",
             "basicConstraints=CA:FALSE",
             "-addext",
-            f"subjectAltName=DNS:{HOSTNAME},IP:{address}",
+            f"subjectAltName=DNS:{HOSTNAME},DNS:{self.peer_name},IP:{address}",
         ]
         run(*request, *signer, *names, "-out", certificate, "-keyout", key, check=True)
         (self.root / "node.pem").write_text(certificate.read_text() + key.read_text())
@@ -139,11 +141,11 @@ class OnNodes(unittest.TestCase):
         self.addCleanup(node.stop)
         return node
 
-    def announce(self, *nodes):
+    def announce(self, *nodes, **more):
         """What the agents write if the spec has these nodes, and all are online."""
         online = {one.name: {"address": one.address, "runs": one.runs, "drains": False} for one in nodes}
         for node in nodes:
-            node.write("peers.json", {"all": sorted(online), "online": online})
+            node.write("peers.json", {"all": sorted(online), "online": online} | more)
             node.write("running.json", [[one.name, one.address] for one in nodes if one.runs])
 
     def succeeds(self, done):

@@ -1,5 +1,6 @@
 """The blueprint redis with real servers. Run by redis-servers.test.ts."""
 
+import sys
 import unittest
 
 from peer_nodes import HOSTNAME, Node, OnNodes, run
@@ -42,6 +43,10 @@ class ImpatientServer(Server):
     failover_after = 3
 
 
+class OtherServer(Server):
+    peer_name = "other.peers.shoal.internal"
+
+
 class Servers(OnNodes):
     def start_two(self, kind):
         servers = [self.add(kind, name) for name in "ab"]
@@ -65,6 +70,21 @@ class Servers(OnNodes):
         self.until(lambda: replica.health().startswith("503 this node reaches no primary: "))
         run("ip", "rule", "del", "pref", "1", check=True)
         self.healthy(primary, replica)
+
+    def test_a_node_of_another_service_is_no_peer_once_the_name_is_required(self):
+        primary, replica = self.start_two(Server)
+        other = self.add(OtherServer, "c")
+        self.announce(other)
+
+        def invitation(node):
+            code = f"import local; local.CALLS.ask('{primary.address}', 'invitation')"
+            return run(sys.executable, "-Bc", code, cwd=node.root / "program")
+
+        self.succeeds(invitation(other))
+        self.announce(primary, replica, peerName=primary.peer_name)
+        self.assertIn(f"the certificate isn't for {primary.peer_name}", invitation(other).stdout)
+        self.succeeds(invitation(replica))
+        self.succeeds(primary.command("switchover"))
 
     def test_the_primary_accepts_a_password_that_only_a_replica_has(self):
         primary, replica = servers = self.start_two(Server)

@@ -3,7 +3,7 @@ import t from 'tap';
 import { nodesNeed, pythonOnNodes } from './python.js';
 
 t.test(
-  "Redis's password changes wherever the primary is, and a replica reports that it is cut off",
+  "Redis refuses another service's node, changes its password wherever the primary is, and reports being cut off",
   { skip: needs('redis-server', ...nodesNeed) },
   async (t) => {
     const { status, stderr } = pythonOnNodes('redis-servers.py', 'redis');

@@ -159,6 +159,7 @@ export * from './model/certificates/challenges.js';
 export type { CertificateContext } from './model/certificates/check-certificates.js';
 export * from './model/certificates/covers-host.js';
 export * from './model/certificates/largest-files.js';
+export * from './model/certificates/peer-name.js';
 export * from './model/certificates/uses-crl.js';
 export * from './model/compiler/compile-manifest.js';
 export { compileSteps } from './model/compiler/compile-steps.js';

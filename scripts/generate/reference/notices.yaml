@@ -432,6 +432,12 @@ Certificates and keys:
     shows: ["Node … was removed, but its certificates stay valid while the spec lists it for …"]
     means: Shoal hasn't revoked the removed node's certificates, because a replicated service may need it for its majority.
     remedy: Take the node out of that service's `nodes`, and apply the spec.
+  service-identity-waits:
+    shows: ["… accepts other services' certificates as peers until it has its own on …"]
+    means: >-
+      A node still runs a replicated service without [its own certificate](docs/reference/certificates.md#replicated-services),
+      usually because it missed the upgrade. The other nodes don't require one yet, so that it can rejoin them.
+    remedy: Start the node and run `shoal upgrade`, or take it out of the service's `nodes`.
   signing-key-unconfirmed:
     shows: ["The rotation of signing key … waits for", "Signing key … isn't confirmed by"]
     means: >-

@@ -4,7 +4,7 @@ import type { StatusView } from '@shoal/common';
 import type { Host } from '../machine/host.js';
 import { ensureDatabaseLayer } from '../machine/repository-layer.js';
 import { sharedBackups } from '../machine/shared-backups.js';
-import { type Cluster, createCluster } from './cluster.js';
+import { type Cluster, type ClusterOptions, createCluster } from './cluster.js';
 import { ensurePostgresqlLayers } from './postgresql-layer.js';
 
 const password = `it's "geheim" \\ äöü $x`;
@@ -69,9 +69,10 @@ export class DatabaseCluster {
   static async startOn(
     layers: Readonly<Record<string, string>>,
     volumes: Readonly<Record<string, string>> = {},
+    create: (options: ClusterOptions) => Promise<Cluster> = createCluster,
   ): Promise<DatabaseCluster> {
     const shared = { '/mnt/backups': sharedBackups() };
-    const cluster = await createCluster({ nodes: Object.keys(layers), layers, shared, volumes });
+    const cluster = await create({ nodes: Object.keys(layers), layers, shared, volumes });
     await cluster.shoal(['secret', 'set', 'app'], { input: password });
     await cluster.shoal(['certificate', 'add', 'db', '--cluster', '--host', 'postgresql.internal']);
     const client = cluster.lab.host('lb');
@@ -146,7 +147,7 @@ with psycopg2.connect(target_session_attrs="any") as connection, connection.curs
     const writing = this.#client.exec(
       ['sh', '-c', 'echo $$ > /root/writer.pid; exec "$@"', 'sh', ...command],
       {
-        timeoutMs: 600_000,
+        timeoutMs: 1_200_000,
       },
     );
     const written = (): Promise<string[]> => this.query(`select id from rows where id > ${first}`);

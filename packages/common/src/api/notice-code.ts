@@ -125,6 +125,7 @@ export type NoticeCode =
   | 'proxy-hides-clients'
   | 'reboot-needed'
   | 'removed-node-has-access'
+  | 'service-identity-waits'
   | 'requests-refused'
   | 'restart-pending'
   | 'revision-restored'

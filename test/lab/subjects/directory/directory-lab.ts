@@ -60,7 +60,7 @@ export class DirectoryLab {
   readonly cluster: Cluster;
   readonly app: Host;
 
-  private constructor(cluster: Cluster) {
+  constructor(cluster: Cluster) {
     this.cluster = cluster;
     this.app = cluster.lab.host('app');
   }

@@ -8,14 +8,14 @@ import type { Host } from '../../machine/host.js';
 // System updates, renames and specs against the guards of a database and of an application without an access log.
 
 t.setTimeout(900_000);
-const spec = (params = '', more = ''): string => `cluster: shoal
+const spec = (params = ''): string => `cluster: shoal
 create: { certificates: { db: { hosts: [postgresql.internal] } } }
 services:
   db: { blueprint: postgresql, nodes: [n1, n2, n3], params: { certificate: { certificate: db }, ${params} } }
   site:
     blueprint: app
     nodes: [n1, n2]
-    params: { package: python3, command: [python3, -m, http.server, -d, /run/pages, "8080"], port: 8080, ${more} }
+    params: { package: python3, command: [python3, -m, http.server, -d, /run/pages, "8080"], port: 8080 }
   edge: { blueprint: haproxy, nodes: [n3], params: { service: site } }
 `;
 const names = ['n1', 'n2', 'n3'];
@@ -59,10 +59,6 @@ t.test('what the guide forbids is refused', async (t) => {
   t.match(
     await shoal('apply - --yes', spec('etcdPort: 2579')),
     /^2: .*etcdPort: can't be changed while the service runs; keep 2479/,
-  );
-  t.match(
-    await shoal('plan -', spec('', 'files: { key.pem: { certificate: db } }')),
-    /^0: .*gives access to all data of db/,
   );
 });
 

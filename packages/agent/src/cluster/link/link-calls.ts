@@ -27,8 +27,8 @@ export function linkCalls(client: () => LinkClient | undefined): {
       );
     });
   return {
-    sign: (name, csrPem) =>
-      call((link, options, done) => link.SignCertificate({ name, csrPem }, options, done)),
+    sign: (name, csrPem, service = '') =>
+      call((link, options, done) => link.SignCertificate({ name, csrPem, service }, options, done)),
     checkDrain: (question) =>
       call((link, options, done) => link.CheckDrain(question, options, done), drainTimeoutMs),
     tasks: {

@@ -7,6 +7,7 @@ import { needs } from '@shoal/common/testing/needs';
 import { ownNetwork } from '@shoal/common/testing/own-network';
 import { until } from '@shoal/common/testing/until';
 import { t } from 'tap';
+import type { SignCertificate } from '../../trust/certificates/issuer.js';
 import type { KeyPair } from '../../trust/certificates/supply.js';
 import {
   balancers,
@@ -18,7 +19,7 @@ import {
 } from '../built-in/balancers.test.support.js';
 import { Backend } from '../testing/backend.test.support.js';
 import { fetchText, manifestOf, member, startHost, type TestHost } from '../testing/harness.test.support.js';
-import { testPair } from './test-supply.test.support.js';
+import { testAuthority, testPair } from './test-supply.test.support.js';
 
 const network = await ownNetwork('127.118');
 
@@ -238,6 +239,59 @@ t.test('templates get the parts of a certificate, but no output shows its key', 
     lines.filter((line) => shown.includes(line)),
     [],
   );
+});
+
+t.test('a replicated service changes to its own key, and never returns to a shared one', async (t) => {
+  const authority = await testAuthority();
+  let isReachable = true;
+  const sign: SignCertificate = async (_name, csrPem, service) => {
+    if (!isReachable) throw new Error('no controller');
+    const request = { csrPem, commonName: service ?? 'shared', hosts: ['a'], days: 30, now: Date.now() };
+    return { ...(await authority.issueService(request)), lifetimeMs: 86_400_000 };
+  };
+  const dataDir = dataDirectory(t);
+  let host = await startHost(t, { dataDir, sign });
+  const supply = (required?: boolean, version = '1') => {
+    const identities = required === undefined ? [] : [{ service: 'writer', certificates: ['a'], required }];
+    const orders = [{ name: 'a', version, hosts: ['a'] }];
+    host.converger.supply({ pairs: [], orders, identities, ca: authority.certificatePem });
+  };
+  const content = "{{ certificates[params.a].peerName | default: 'any' }}|{{ certificates[params.a].chain }}";
+  const stateOf = (service: string) => {
+    const [peerName, chain = ''] = readFileSync(join(dataDir, 'services', service, 'out'), 'utf8').split('|');
+    return `${new X509Certificate(chain).subject} ${peerName}`;
+  };
+  const lacking = () => host.converger.report().supply?.withoutIdentity ?? [];
+  const services = [
+    { ...writer(content, ['a']), peers: ['one'] },
+    { ...writer(content, ['a']), name: 'neighbor' },
+  ];
+  supply();
+  await host.converge(manifestOf(1, ...services));
+  t.strictSame([stateOf('writer'), lacking()], ['CN=shared any', ['writer']]);
+
+  isReachable = false;
+  supply(false);
+  await until('the problem', () => inUse(host, 'a')?.problem);
+  t.strictSame([stateOf('writer'), lacking()], ['CN=shared any', ['writer']]);
+  isReachable = true;
+  supply(false);
+  await until('its own key', () => lacking().length === 0);
+  t.equal(stateOf('writer'), 'CN=writer any');
+  supply(true);
+  await until('the name', () => stateOf('writer') === 'CN=writer writer.peers.shoal.internal');
+
+  await host.converger.stop();
+  host = await startHost(t, { dataDir, sign });
+  supply(undefined, '2');
+  await host.converge(manifestOf(2, ...services));
+  t.strictSame(['writer', 'neighbor'].map(stateOf), [
+    'CN=writer writer.peers.shoal.internal',
+    'CN=shared any',
+  ]);
+  supply(false, '2');
+  await until('the renewal', () => inUse(host, 'a')?.version === '2' && !inUse(host, 'a')?.pending);
+  t.equal(stateOf('writer'), 'CN=writer writer.peers.shoal.internal');
 });
 
 t.test("an operator's files in the directory stay when old versions are deleted", async (t) => {

@@ -7,6 +7,7 @@ import {
   keySetNeeds,
   type ManifestService,
   messageOf,
+  peerNameOf,
   usesCrl,
 } from '@shoal/common';
 import { StepError } from '../../host/step-error.js';
@@ -60,9 +61,12 @@ export class ServiceSupply {
     const answers = hasChallenges && answersChallenges(service);
     if (service.certificates === undefined && service.signingKeys === undefined && !answers) return undefined;
     const ca = keeper.ca || (borrowed?.ca ?? '');
+    const peerName =
+      service.peers && keeper.requiresIdentity(service.name) ? peerNameOf(service.name) : undefined;
     const newest: CredentialSelection = {
       certificates: [...(await this.#newest(service, borrowed)), ...this.#newestKeySets(service, borrowed)],
       ca,
+      peerName,
       trust: { ca, crl: usesCrl(service) ? keeper.crl : undefined },
       challenges: answers ? keeper.challenges : undefined,
     };
@@ -79,6 +83,7 @@ export class ServiceSupply {
         return used !== undefined && isEnoughFor(service, used) ? used : held;
       }),
       ca,
+      peerName,
       trust: isHeldBack(trustName) ? known?.supplied?.trust : newest.trust,
       challenges: isHeldBack(challengesName) ? known?.supplied?.challenges : newest.challenges,
     };
@@ -166,11 +171,12 @@ export class ServiceSupply {
     const { keeper, issuer } = this.#options;
     const found: VersionedCredential[] = [];
     for (const name of new Set(service.certificates?.map((reference) => reference.name))) {
+      const slot = service.peers ? keeper.slotFor(service.name, name, this.#used(service.name, name)) : name;
       const look = () =>
-        keeper.newest(name) ??
+        keeper.newest(slot) ??
         borrowed?.certificates.find((held) => held.name === name) ??
         this.#used(service.name, name);
-      if (look() === undefined) await issuer.first(name);
+      if (look() === undefined) await issuer.first(slot);
       const held = look();
       if (held === undefined) {
         throw new StepError(coded('certificate-not-sent', { name }));

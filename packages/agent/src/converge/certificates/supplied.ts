@@ -19,6 +19,8 @@ export interface CredentialSelection {
   readonly ca: string;
   /** What templates get. It is older than `ca` while the service refuses the change. */
   readonly trust?: SuppliedVersions['trust'];
+  /** The name that the service's nodes must require of each other. Absent: not all of them have it yet. */
+  readonly peerName?: string | undefined;
   readonly challenges: Challenges | undefined;
 }
 
@@ -50,7 +52,7 @@ export function suppliedWith(
   choice: CredentialSelection,
   directory: string,
 ): SuppliedCredentials {
-  const { certificates, ca, trust, challenges } = choice;
+  const { certificates, ca, trust, peerName, challenges } = choice;
   const caFile = ca === '' || !certificates.some(isCertificate) ? undefined : caFileOf(directory, ca);
   const crlFile = trust?.crl === undefined ? undefined : crlFileOf(directory, trust.crl);
   const files = certificates.map((held) => ({ held, file: fileOf(directory, held) }));
@@ -59,7 +61,7 @@ export function suppliedWith(
     .filter(isCertificate)
     .map(({ name, hosts, chain, key }) => [
       pathOf(name),
-      { name, hosts, chain, key, ca, ...trust, caFile: caFile?.path ?? '', crlFile: crlFile?.path },
+      { name, hosts, chain, key, ca, ...trust, caFile: caFile?.path ?? '', crlFile: crlFile?.path, peerName },
     ]);
   const keySets = certificates.filter(isKeySet);
   const needs = keySetNeeds(service.signingKeys ?? []);

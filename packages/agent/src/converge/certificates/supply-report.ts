@@ -1,5 +1,5 @@
 import { answersChallenges, challengesDigest, type Manifest, type SupplyReport } from '@shoal/common';
-import { isKeySet } from '../../trust/certificates/supply.js';
+import { isCertificate, isKeySet, slotOf } from '../../trust/certificates/supply.js';
 import type { SuppliedVersions } from '../model/rendered.js';
 import type { ServiceInForce } from '../model/state.js';
 import type { Candidate } from './candidate-selector.js';
@@ -21,7 +21,24 @@ export function supplyReport(parts: ServiceSupplyOptions): SupplyReport | null {
   const challenges = services.some(({ supplied }) => supplied?.challenges)
     ? answered(services, manifest)
     : '';
-  return byName.size === 0 && challenges === '' ? null : { certificates: [...byName.values()], challenges };
+  if (byName.size === 0 && challenges === '') return null;
+  const withoutIdentity = services.filter((one) => lacksIdentity(one, parts)).map(({ name }) => name);
+  return {
+    certificates: [...byName.values()],
+    challenges,
+    ...(withoutIdentity.length > 0 && { withoutIdentity }),
+  };
+}
+
+/** Whether a replicated service still has a certificate from the cluster's CA that other services get too. */
+function lacksIdentity({ name, supplied }: ServiceInForce, { host, keeper }: ServiceSupplyOptions): boolean {
+  const isShared = Object.entries(supplied?.certificates ?? {})
+    .flatMap(([certificate, id]) => keeper.find(certificate, id) ?? [])
+    .filter(isCertificate)
+    .some(({ issued, service }) => issued !== undefined && service === undefined);
+  return (
+    isShared && (host.state.current.manifest?.services.some((one) => one.name === name && one.peers) ?? false)
+  );
 }
 
 /** The CA and CRL that the service has yet to take. */
@@ -40,19 +57,20 @@ function inUse(
   trust: Candidate | undefined,
   { keeper, issuer, selector }: ServiceSupplyOptions,
 ): CertificateInUse | undefined {
-  const { name, id } = used;
+  const { service, name, id } = used;
   const held = keeper.find(name, id);
   if (held === undefined || isKeySet(held)) return undefined;
-  const newest = keeper.newest(name) ?? held;
+  const slot = keeper.slotFor(service, name, held);
+  const newest = keeper.newest(slot) ?? held;
   const state = {
     name,
     version: held.version,
     notAfterMs: held.notAfter,
-    pending: newest !== held || issuer.isDue(name) || trust !== undefined,
+    pending: newest !== held || issuer.isDue(slot) || trust !== undefined,
   };
-  const unissued = issuer.problem(name);
+  const unissued = issuer.problem(slot);
   if (unissued !== '') {
-    const problemVersion = keeper.orders.find((order) => order.name === name)?.version ?? '';
+    const problemVersion = keeper.orders.find((order) => slotOf(order) === slot)?.version ?? '';
     return { ...state, problem: unissued, problemVersion };
   }
   const candidate = newest === held ? trust : { ...used, id: newest.id };

@@ -20,6 +20,7 @@ import {
   isCertificate,
   isKeySet,
   type NamedVersion,
+  slotOf,
   type VersionedCredential,
 } from './supply.js';
 
@@ -34,11 +35,15 @@ export interface KeeperOptions {
 
 /** Everything that is stored. */
 interface Kept {
-  /** One for each name of the last supply. */
+  /** One for each slot of the last supply. */
   readonly newest: readonly VersionedCredential[];
   /** Earlier ones, which services may still use. */
   readonly older: readonly VersionedCredential[];
   readonly orders: readonly NamedVersion[];
+  /** Those for replicated services. Absent: none. */
+  readonly ownOrders?: readonly NamedVersion[] | undefined;
+  /** Services whose nodes require its peer name. None leaves the list, not even for a restored controller. Absent: none. */
+  readonly identified?: readonly string[];
   readonly ca: string;
   readonly crl?: string | undefined;
   readonly challenges?: Challenges | undefined;
@@ -53,7 +58,7 @@ export class CertificateKeeper {
   readonly #path: string;
   #kept: Kept = nothing;
   #saved: Kept = nothing;
-  #byName: ReadonlyMap<string, VersionedCredential> = new Map();
+  #bySlot: ReadonlyMap<string, VersionedCredential> = new Map();
   #byId: ReadonlyMap<string, VersionedCredential> = new Map();
   /** Those of the running dry run. */
   #borrowed: readonly VersionedCredential[] = [];
@@ -83,7 +88,21 @@ export class CertificateKeeper {
   }
 
   get orders(): readonly NamedVersion[] {
-    return this.#kept.orders;
+    return [...this.#kept.orders, ...(this.#kept.ownOrders ?? [])];
+  }
+
+  /** The slot from which a service gets a certificate. `used`: what it has in force. */
+  slotFor(service: string, name: string, used: VersionedCredential | undefined): string {
+    const own = slotOf({ name, service });
+    if (this.#kept.ownOrders?.some((order) => slotOf(order) === own)) return own;
+    // A controller that has just started can send an incomplete supply. The peers would refuse a shared certificate.
+    const keepsOwn = used && slotOf(used) === own && this.newest(name)?.issued;
+    return keepsOwn ? own : name;
+  }
+
+  /** Whether the nodes of this service require its peer name of each other. */
+  requiresIdentity(service: string): boolean {
+    return this.#kept.identified?.includes(service) ?? false;
   }
 
   /** The cluster's CA for services, as PEM; empty: unknown. */
@@ -115,15 +134,15 @@ export class CertificateKeeper {
     return challenges?.hosts.length === 0 ? undefined : challenges;
   }
 
-  /** The newest version of a certificate. */
-  newest(name: string): HeldCertificate | undefined {
-    const held = this.newestHeld(name);
+  /** The newest version of a certificate. See `slotOf`. */
+  newest(slot: string): HeldCertificate | undefined {
+    const held = this.newestHeld(slot);
     return held !== undefined && isCertificate(held) ? held : undefined;
   }
 
   /** The newest version of a certificate or of a set of signing keys. */
-  newestHeld(name: string): VersionedCredential | undefined {
-    return this.#byName.get(name);
+  newestHeld(slot: string): VersionedCredential | undefined {
+    return this.#bySlot.get(slot);
   }
 
   find(name: string, id: string | undefined): VersionedCredential | undefined {
@@ -137,15 +156,29 @@ export class CertificateKeeper {
     ca,
     crl,
     keySets = [],
+    identities = [],
     challenges = this.#kept.challenges,
   }: CredentialBundle): boolean {
+    const ownOrders = identities.flatMap(({ service, certificates }) =>
+      orders.filter(({ name }) => certificates.includes(name)).map((order) => ({ ...order, service })),
+    );
+    const required = identities.flatMap(({ service, required }) => (required ? service : []));
+    const identified = [...new Set([...(this.#kept.identified ?? []), ...required])];
     const newest = [
       ...pairs.map((pair) => this.find(pair.name, pair.version) ?? heldOf(pair)),
-      ...orders.flatMap(({ name }) => this.newest(name) ?? []),
+      ...[...ownOrders, ...orders].flatMap((order) => this.newest(slotOf(order)) ?? []),
       ...keySets.map((set) => this.find(set.name, set.id) ?? set),
     ];
     const knownCrl = this.crl && (ca === '' || this.hasCa(ca)) ? this.crl : undefined;
-    const next = { ...this.#with(newest), orders, ca: ca || this.ca, crl: crl ?? knownCrl, challenges };
+    const next = {
+      ...this.#with(newest),
+      orders,
+      ...(identified.length > 0 && { identified }),
+      ownOrders: ownOrders.length > 0 ? ownOrders : undefined,
+      ca: ca || this.ca,
+      crl: crl ?? knownCrl,
+      challenges,
+    };
     if (JSON.stringify(next) === JSON.stringify(this.#kept)) return false;
     this.#change(next);
     return true;
@@ -153,7 +186,7 @@ export class CertificateKeeper {
 
   /** Adds a certificate that was issued for this node, in memory. */
   add(issued: HeldCertificate): void {
-    const others = this.#kept.newest.filter(({ name }) => name !== issued.name);
+    const others = this.#kept.newest.filter((held) => slotOf(held) !== slotOf(issued));
     this.#change(this.#with([...others, issued]));
   }
 
@@ -215,7 +248,7 @@ export class CertificateKeeper {
 
   #change(kept: Kept): void {
     this.#kept = kept;
-    this.#byName = new Map(kept.newest.map((held) => [held.name, held]));
+    this.#bySlot = new Map(kept.newest.map((held) => [slotOf(held), held]));
     this.#byId = new Map(this.#all().map((held) => [`${held.name}/${held.id}`, held]));
     const all = [...this.#all(), ...this.#borrowed];
     this.#options.secrets.hideKeys(

@@ -3,12 +3,13 @@ import { Backoff, coded, contentHash, createKeyAndCsr, type Logger, messageOf } 
 import type { Clock } from '../../host/clock.js';
 import { TransientError } from '../../host/step-error.js';
 import type { CertificateKeeper } from './certificate-keeper.js';
-import { type HeldCertificate, heldOf, type NamedVersion } from './supply.js';
+import { type HeldCertificate, heldOf, type NamedVersion, slotOf } from './supply.js';
 
 /** Has the controller sign a request. `lifetimeMs`: how long the certificate is valid from now on. */
 export type SignCertificate = (
   name: string,
   csrPem: string,
+  service?: string,
 ) => Promise<{ readonly certificatePem: string; readonly lifetimeMs: number }>;
 
 export interface IssuerOptions {
@@ -42,6 +43,7 @@ interface Renewal {
  */
 export class Issuer {
   readonly #options: IssuerOptions;
+  /** By `slotOf`. */
   readonly #renewals = new Map<string, Renewal>();
   #sleep: AbortController | undefined;
   #isStopped = false;
@@ -57,35 +59,32 @@ export class Issuer {
     const known = new Map(this.#renewals);
     this.#renewals.clear();
     for (const order of keeper.orders) {
-      const key = this.#keyOf(order);
-      const renewal = known.get(order.name)?.order === key ? known.get(order.name) : undefined;
-      const held = keeper.newest(order.name);
+      const [slot, key] = [slotOf(order), this.#keyOf(order)];
+      const renewal = known.get(slot)?.order === key ? known.get(slot) : undefined;
+      const held = keeper.newest(slot);
       const dueAt = clock.elapsed() + (held && keeper.isRevoked(held) ? 0 : leftMs(held, key, clock.now()));
       if (renewal !== undefined) renewal.dueAt = renewal.problem === '' ? Math.min(renewal.dueAt, dueAt) : 0;
       const backoff = new Backoff({ first: 5000, longest: 600_000 });
-      this.#renewals.set(
-        order.name,
-        renewal ?? { order: key, dueAt, problem: '', request: undefined, backoff },
-      );
+      this.#renewals.set(slot, renewal ?? { order: key, dueAt, problem: '', request: undefined, backoff });
     }
     this.#run();
   }
 
   /** Why the certificate couldn't be issued or renewed; empty if nothing failed. */
-  problem(name: string): string {
-    return this.#renewals.get(name)?.problem ?? '';
+  problem(slot: string): string {
+    return this.#renewals.get(slot)?.problem ?? '';
   }
 
-  /** Whether the newest certificate with this name is about to be replaced. */
-  isDue(name: string): boolean {
-    const renewal = this.#renewals.get(name);
+  /** Whether the newest certificate in this slot is about to be replaced. */
+  isDue(slot: string): boolean {
+    const renewal = this.#renewals.get(slot);
     return renewal !== undefined && (renewal.request !== undefined || renewal.problem !== '');
   }
 
-  /** Waits for the first certificate with this name, if it is ordered. Throws TransientError. */
-  async first(name: string): Promise<void> {
-    const order = this.#options.keeper.orders.find((one) => one.name === name);
-    const renewal = this.#renewals.get(name);
+  /** Waits for the first certificate in this slot, if it is ordered. Throws TransientError. */
+  async first(slot: string): Promise<void> {
+    const order = this.#options.keeper.orders.find((one) => slotOf(one) === slot);
+    const renewal = this.#renewals.get(slot);
     if (order === undefined || renewal === undefined) return;
     await this.#renew(order, renewal);
     if (renewal.problem !== '')
@@ -99,7 +98,7 @@ export class Issuer {
     try {
       if (sign === undefined) throw new TransientError('this node has no controller');
       const { keyPem, csrPem } = await createKeyAndCsr();
-      const { certificatePem, lifetimeMs } = await sign(order.name, csrPem);
+      const { certificatePem, lifetimeMs } = await sign(order.name, csrPem, order.service);
       const at = clock.now();
       // Nodes that got theirs in the same rollout shouldn't all reload at the same time.
       const renewAt = at + Math.min(lifetimeMs, longestCycleMs) * (2 / 3 - Math.random() / 20);
@@ -131,7 +130,7 @@ export class Issuer {
     if (this.#isStopped) return;
     let nextAt = Number.POSITIVE_INFINITY;
     for (const order of keeper.orders) {
-      const renewal = this.#renewals.get(order.name);
+      const renewal = this.#renewals.get(slotOf(order));
       if (renewal === undefined || renewal.request !== undefined) continue;
       if (renewal.dueAt <= clock.elapsed()) void this.#renew(order, renewal);
       else nextAt = Math.min(nextAt, renewal.dueAt);
@@ -156,16 +155,19 @@ export class Issuer {
     const { keeper, clock, logger } = this.#options;
     try {
       const issued = await this.issue(order);
-      if (this.#isStopped || this.#renewals.get(order.name) !== renewal) return;
+      if (this.#isStopped || this.#renewals.get(slotOf(order)) !== renewal) return;
       keeper.add(issued);
       renewal.problem = '';
       renewal.backoff.reset();
       renewal.dueAt = clock.elapsed() + leftMs(issued, renewal.order, clock.now());
-      logger.info({ certificate: order.name, expiresAt: new Date(issued.notAfter) }, 'certificate issued');
+      logger.info(
+        { certificate: order.name, service: order.service, expiresAt: new Date(issued.notAfter) },
+        'certificate issued',
+      );
     } catch (thrown) {
       renewal.problem = messageOf(thrown);
       renewal.dueAt = clock.elapsed() + renewal.backoff.next();
-      logger.warn({ certificate: order.name }, `${renewal.problem}; retrying`);
+      logger.warn({ certificate: order.name, service: order.service }, `${renewal.problem}; retrying`);
     }
   }
 }

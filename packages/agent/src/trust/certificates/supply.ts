@@ -18,6 +18,15 @@ export interface NamedVersion {
   readonly version: string;
   /** The host names and IP addresses that it is valid for. */
   readonly hosts: readonly string[];
+  /** Only this replicated service gets it, and it also has the service's peer name. Absent: services share it. */
+  readonly service?: string;
+}
+
+/** See `ServiceIdentity` in proto/shoal/v1/link.proto. */
+export interface ServiceIdentity {
+  readonly service: string;
+  readonly certificates: readonly string[];
+  readonly required: boolean;
 }
 
 /** A certificate with its key, both as PEM. */
@@ -31,6 +40,8 @@ export interface CredentialBundle {
   readonly pairs: readonly KeyPair[];
   /** Certificates for which this node makes its own key. */
   readonly orders: readonly NamedVersion[];
+  /** Default: none. */
+  readonly identities?: readonly ServiceIdentity[];
   /** The cluster's CA for services, as PEM. Empty: keep the known one. */
   readonly ca: string;
   /** Its list of revoked certificates, as PEM. Absent: keep the known one. */
@@ -62,6 +73,11 @@ export function isCertificate(held: VersionedCredential): held is HeldCertificat
   return !isKeySet(held);
 }
 
+/** Versions with the same slot replace each other. No name contains `@`. */
+export function slotOf({ name, service }: { readonly name: string; readonly service?: string }): string {
+  return service === undefined ? name : `${name}@${service}`;
+}
+
 export const noSupply: CredentialBundle = { pairs: [], orders: [], ca: '' };
 
 /** A supplied certificate as this node keeps it. Throws if the chain can't be read. */
@@ -74,7 +90,7 @@ export function heldOf(pair: KeyPair): HeldCertificate {
  * @throws ShoalError `permission_denied` if one was altered or is for another node, `invalid_input`
  */
 export function openSupply(
-  { certificates, caPem, crlPem, challenges, keySets: sealedSets }: CertificateSupply__Output,
+  { certificates, caPem, crlPem, challenges, keySets: sealedSets, identities }: CertificateSupply__Output,
   { clusterId, node, keyPem }: Pick<NodeIdentity, 'clusterId' | 'node' | 'keyPem'>,
 ): CredentialBundle {
   const pairs: KeyPair[] = [];
@@ -99,6 +115,7 @@ export function openSupply(
   const opened = {
     pairs,
     orders,
+    ...(identities.length > 0 && { identities }),
     ca: caPem,
     ...(crlPem && { crl: crlPem }),
     ...(keySets.length === 0 ? {} : { keySets }),

@@ -59,7 +59,7 @@ t.test('a program gets its steps, and reaches the host as it was written', async
     'kit_host.py': 'print({"a": 1})',
   };
   const [sources, output] = folders(t, {
-    web: { 'blueprint.yaml': definition(undefined, '  #program main.py kit_host\n'), program },
+    web: { 'blueprint.yaml': definition(undefined, '  #program main.py\n  #helper kit_host\n'), program },
   });
   await buildBlueprints(sources, output);
   const steps = (await loadBlueprints([output])).get('web')?.steps ?? [];
@@ -68,6 +68,7 @@ t.test('a program gets its steps, and reaches the host as it was written', async
     { id: 'kit-host', path: '{{ program }}/kit_host.py', template: { text: program['kit_host.py'] } },
     { id: 'run' },
   ]);
+  t.notOk(steps[1] && 'notify' in steps[1] && steps[1].notify, 'a helper restarts nothing');
   for (const [name, text] of Object.entries(program))
     t.equal(await renderTemplate(readFileSync(join(output, 'web/templates', name), 'utf8'), name, {}), text);
 });

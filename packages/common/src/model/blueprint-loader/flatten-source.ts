@@ -49,8 +49,10 @@ function expand(flat: Flattening, lines: readonly Line[], open: readonly string[
     if (directive === 'note') return [];
     let made: Line[];
     if (directive === 'include') made = include(flat, line, rest, open);
-    else if (directive === 'program') made = rest.split(/ +/).flatMap((word) => copyStep(flat, line, word));
-    else made = refuse(flat, line, `expected #include, #program, #note or "# ", found #${directive}`);
+    else if (directive === 'program' || directive === 'helper')
+      made = rest.split(/ +/).flatMap((word) => copyStep(flat, line, word, directive === 'program'));
+    else
+      made = refuse(flat, line, `expected #include, #program, #helper, #note or "# ", found #${directive}`);
     return made.map(({ text, at }) => ({
       text: text === '\n' ? text : indent + text,
       at: { ...at, column: at.column - indent.length },
@@ -80,7 +82,7 @@ function include(flat: Flattening, line: Line, words: string, open: readonly str
 }
 
 /** Adds a file of the program as a template that renders to its own text, and returns the step for it. */
-function copyStep(flat: Flattening, line: Line, word: string): Line[] {
+function copyStep(flat: Flattening, line: Line, word: string, restarts: boolean): Line[] {
   const name = word.includes('.') ? word : `${word}.py`;
   const [file, template] = [`${flat.name}/program/${name}`, `${templatesFolder}/${name}`];
   if (!flat.tree.has(file))
@@ -90,7 +92,7 @@ function copyStep(flat: Flattening, line: Line, word: string): Line[] {
   const protect = ({ text, at }: Line) => ({ text: text.replace(/\{(?=[{%])/g, '{{ "{" }}'), at });
   flat.files.set(template, read(flat, file).map(protect));
   const id = word.replace(/[._]/g, '-');
-  const text = `- { id: ${id}, type: file, path: "{{ program }}/${name}", template: ${name}, notify: restart }\n`;
+  const text = `- { id: ${id}, type: file, path: "{{ program }}/${name}", template: ${name}${restarts ? ', notify: restart' : ''} }\n`;
   return [{ text, at: line.at }];
 }
 

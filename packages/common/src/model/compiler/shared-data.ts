@@ -38,7 +38,7 @@ export function withSharedData(spec: Spec, blueprints: BlueprintSet): Spec {
   return complete;
 }
 
-/** Each service has a name of its own, so that its certificate opens no other. */
+/** Each service has a name of its own, because blueprints before 1.4.0 know their peers by it. */
 function withOwnCertificate(spec: Spec, files: string): Spec {
   const { certificate, hostname = `${files}.files.internal` } = paramsOf(spec, files);
   if (certificate) return spec;

@@ -4,6 +4,7 @@ import type { YamlDocument } from '../../base/config/yaml-document.js';
 import { problemsError } from '../../base/errors/problems.js';
 import { listed } from '../../base/text/listed.js';
 import type { BlueprintSet } from '../blueprint/blueprint-set.js';
+import { usesPeerName } from '../certificates/peer-name.js';
 import { type NodePlace, resolveOnNodes, runsOn } from '../manifest/resolve-params.js';
 import { votersOf } from '../manifest/voters.js';
 import { certificateUses } from '../references/certificate-references.js';
@@ -87,15 +88,16 @@ export function siteLossWarnings({ spec, blueprints }: Content, nodes: readonly 
   });
 }
 
-/** A warning for each service that also gets the certificate by which the peers of another one recognize each other. */
+/** A warning for each service that also gets the certificate of another one whose peers don't check its `peerName`. */
 export function sharedCertificateWarnings({ spec, blueprints }: Content): string[] {
   const uses = certificateUses(spec, blueprints);
   return Object.entries(spec.services).flatMap(([owner, { blueprint, params }]) => {
-    const key = blueprints.get(blueprint)?.peers?.certificate;
+    const found = blueprints.get(blueprint);
+    const key = found?.peers?.certificate;
+    if (!found || !key || usesPeerName(found)) return [];
     return uses
       .filter(
-        ({ service, name }) =>
-          key && service !== owner && isDeepStrictEqual(params?.[key], { certificate: name }),
+        ({ service, name }) => service !== owner && isDeepStrictEqual(params?.[key], { certificate: name }),
       )
       .map(
         ({ service, name }) =>

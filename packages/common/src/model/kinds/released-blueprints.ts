@@ -103,6 +103,7 @@ const forgedUser = 'clients can name their own user in X-Forwarded-User, unless 
 const forgedAtGateway = 'clients can name their own user in X-Forwarded-User';
 const lostAtNewPort = 'requests fail while a backend changes its port';
 const mixedVersions = 'by default, a split sends a page and its scripts to different backends';
+const foreignPeers = "another service's certificate for the same name gives access to its data";
 const hiddenHealth = "by default, a site's /healthz answers 200 even if all its backends are down";
 
 /** What is known to be wrong in released versions, by what it puts at risk. */
@@ -118,6 +119,7 @@ export const releasedFaults: Readonly<Record<'data' | 'security' | 'other', read
   ],
   security: [
     ['app', '1.0.0', '1.3.0', 'other services on its nodes can read its release'],
+    ['files', '1.0.0', '1.4.0', foreignPeers],
     ['haproxy', '1.0.0', '1.8.0', forgedUser],
     ['haproxy', '1.5.0', '1.6.0', copiedHeaders, 'copyHeaders'],
     ['haproxy', '1.5.0', '1.7.0', "the password for one route can open another one's", 'passwords'],
@@ -139,6 +141,9 @@ export const releasedFaults: Readonly<Record<'data' | 'security' | 'other', read
     ['nginx-lb', '1.5.0', '1.6.0', copiedHeaders, 'copyHeaders'],
     ['oauth2-proxy', '1.0.0', '1.1.0', 'the default download, 7.15.1, has known vulnerabilities'],
     ['openldap', '1.0.0', '1.1.0', 'an imported administrator keeps the old password'],
+    ['openldap', '1.0.0', '1.4.0', foreignPeers],
+    ['postgresql', '1.0.0', '1.4.0', foreignPeers],
+    ['redis', '1.0.0', '1.4.0', foreignPeers],
   ],
   other: [
     ['app', '1.0.0', '1.3.0', "its user's entry names a home in /home, which the program may not read"],

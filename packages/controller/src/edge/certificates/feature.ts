@@ -36,6 +36,7 @@ export const certificates = feature({
       notices: async () => [
         ...(await authorities.notices()),
         ...(await revocations.notices()),
+        ...certificateDelivery.identityNotices(),
         ...lifetimeNotices(deps.certificateStore.list()),
       ],
       conditions: async () => certificateProblems(await certificates.list(), now()),

@@ -4,11 +4,15 @@ import {
   type Challenges,
   challengesDigest,
   type Manifest,
+  type Notice,
+  peerNameOf,
   ShoalError,
   type SignedCertificate,
+  type SigningRequest__Output,
   type Spec,
 } from '@shoal/common';
 import type { CertificateStore } from '../../records/certificates/certificate-store.js';
+import { checkNotReserved } from '../../records/certificates/cluster-certificate.js';
 import type { ClusterCertificate } from '../../records/certificates/stored-certificate.js';
 import type { KeySetStore } from '../../records/signing-keys/key-set-store.js';
 import type { Nodes } from '../nodes/nodes.js';
@@ -17,6 +21,7 @@ import type { Session } from '../nodes/session.js';
 import { KeySetSupply } from './key-set-supply.js';
 import { certificateNames, keySetsOf, NodeNeeds, type NodeNeedsDeps } from './node-needs.js';
 import { ServiceAuthority, type ServiceAuthorityDeps } from './service-authority.js';
+import { ServiceIdentities } from './service-identities.js';
 import { type DryRunCertificates, SupplySender } from './supply-sender.js';
 
 export interface DeliveryDeps extends ServiceAuthorityDeps, NodeNeedsDeps {
@@ -49,6 +54,7 @@ export class CertificateDelivery {
   readonly #deps: DeliveryDeps;
   readonly #authority: ServiceAuthority;
   readonly #needs: NodeNeeds;
+  readonly #identities: ServiceIdentities;
   readonly #keySets: KeySetSupply;
   readonly #sender: SupplySender;
   readonly #dryRuns = new Set<DryRun>();
@@ -62,11 +68,13 @@ export class CertificateDelivery {
     this.#deps = deps;
     this.#authority = new ServiceAuthority(deps);
     this.#needs = new NodeNeeds(deps);
+    this.#identities = new ServiceIdentities({ nodes, needs: this.#needs });
     this.#keySets = new KeySetSupply(deps);
     this.#sender = new SupplySender({
       ...deps,
       authority: this.#authority,
       needs: this.#needs,
+      identities: this.#identities,
       keySets: this.#keySets,
     });
     nodes.offers.supplyWith((session) => !this.#stopping.signal.aborted && this.#sender.send(session));
@@ -115,6 +123,11 @@ export class CertificateDelivery {
     return trust.revoked;
   }
 
+  /** See `ServiceIdentities.notices`. */
+  identityNotices(): Notice[] {
+    return this.#identities.notices();
+  }
+
   /** The nodes that use a certificate or should use it, by name. */
   nodesOf(name: string): CertificateNodeView[] {
     const { nodes, certificateStore } = this.#deps;
@@ -134,11 +147,11 @@ export class CertificateDelivery {
   }
 
   /**
-   * Issues a node's own certificate for the key in its request.
+   * Issues a node's own certificate for the key in its request. With `service`, it also has that one's peer name.
    * @throws ShoalError `permission_denied` unless the node needs it, `invalid_input` for a bad request,
    * `failed_precondition` during a hold that doesn't allow it
    */
-  async sign(node: string, name: string, csrPem: string): Promise<SignedCertificate> {
+  async sign(node: string, { name, csrPem, service }: SigningRequest__Output): Promise<SignedCertificate> {
     const { store, nodes, certificateStore, logger, now } = this.#deps;
     nodes.holds.check('node.sign');
     // A backup from before the CA must not get another one, which the nodes' peers wouldn't trust.
@@ -149,13 +162,20 @@ export class CertificateDelivery {
     // A service must never run with a throwaway certificate.
     const throwaway = isUsed || certificateStore.get(name) ? undefined : run?.throwaway;
     const stored = certificateStore.get(name) ?? throwaway?.certificates.find((one) => one.name === name);
-    if (stored?.source !== 'cluster' || !(isUsed || isChecked)) {
+    const isEntitled =
+      service === ''
+        ? isUsed || isChecked
+        : this.#identities.of(node).some((one) => one.service === service && one.certificates.includes(name));
+    if (stored?.source !== 'cluster' || !isEntitled) {
       throw new ShoalError(
         'certificate-not-for-node',
         `No service on ${node} uses a certificate ${JSON.stringify(name.slice(0, 80))} from the cluster's CA`,
       );
     }
-    const hosts = this.#needs.hosts(node, stored);
+    const shared = this.#needs.hosts(node, stored);
+    // They include the node's name.
+    checkNotReserved(name, shared);
+    const hosts = service === '' ? shared : [...shared, peerNameOf(service)];
     const request = { csrPem, commonName: node, hosts, days: isUsed ? stored.days : dryRunDays, now: now() };
     const authority = throwaway?.authority ?? (await this.#authority.open());
     const { certificatePem, serial, notAfter } = await authority.issueService(request);

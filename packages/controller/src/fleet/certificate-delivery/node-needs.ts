@@ -4,6 +4,7 @@ import {
   type KeySetNeed,
   keySetNeeds,
   type Manifest,
+  type ManifestService,
   parseAddress,
   ShoalError,
   usesCrl,
@@ -59,6 +60,13 @@ export class NodeNeeds {
   of(node: string): { readonly certificates: string[]; readonly keySets: KeySetNeed[] } {
     const manifests = this.#manifests(node);
     return { certificates: certificateNames(manifests), keySets: keySetsOf(manifests) };
+  }
+
+  /** Its services that have peers and certificates. During a rollout, one can be listed in several versions. */
+  replicated(node: string): ManifestService[] {
+    return this.#manifests(node).flatMap(({ services }) =>
+      services.filter(({ peers, certificates }) => peers && certificates),
+    );
   }
 
   /** The names of its services that use a set of signing keys. */

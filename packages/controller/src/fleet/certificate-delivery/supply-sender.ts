@@ -15,12 +15,14 @@ import type { Session } from '../nodes/session.js';
 import type { KeySetSupply } from './key-set-supply.js';
 import type { NodeNeeds } from './node-needs.js';
 import type { ServiceAuthority, Trust } from './service-authority.js';
+import type { ServiceIdentities } from './service-identities.js';
 
 export interface SupplySenderDeps {
   readonly clusterId: string;
   readonly certificateStore: Pick<CertificateStore, 'get' | 'unseal'>;
   readonly authority: Pick<ServiceAuthority, 'open' | 'trust'>;
   readonly needs: NodeNeeds;
+  readonly identities: Pick<ServiceIdentities, 'of'>;
   readonly keySets: Pick<KeySetSupply, 'describe' | 'sealed'>;
   readonly nodes: Pick<Nodes, 'repeatOffers'>;
   readonly logger: Logger;
@@ -82,8 +84,10 @@ export class SupplySender {
     const crlPem = trust && needs.needsCrl(node) ? trust.crlPem : '';
     const versions = stored.map((one) => [one.version, one.source === 'cluster' && needs.hosts(node, one)]);
     const sets = needed.keySets;
+    const identities = stored.length === 0 ? [] : this.#deps.identities.of(node);
     const description = JSON.stringify([
       versions,
+      identities,
       keySets.describe(sets),
       caPem,
       // The signature identifies it.
@@ -96,6 +100,7 @@ export class SupplySender {
       certificates: stored.length === 0 ? [] : this.#sealed(session, stored),
       caPem,
       crlPem,
+      identities,
       ...(sets.length > 0 && { keySets: keySets.sealed(session, sets) }),
       ...(challenges && { challenges: { thumbprint: challenges.thumbprint, hosts: [...challenges.hosts] } }),
     };

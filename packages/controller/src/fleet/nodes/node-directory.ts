@@ -92,6 +92,12 @@ export abstract class NodeDirectory {
     return this.entries.get(name)?.facts?.address;
   }
 
+  /** The last known version of the node's agent; undefined if there is no node with this name. */
+  agentVersion(name: string): string | undefined {
+    const entry = this.entries.get(name);
+    return entry?.facts?.agentVersion ?? entry?.record.agentVersion;
+  }
+
   /** What the node last reported about its host; empty if it never connected. */
   facts(name: string): Readonly<Record<string, string>> {
     return this.entries.get(name)?.facts?.facts ?? {};

@@ -333,7 +333,7 @@ t.test('a listener is only called for its own subjects', async (t) => {
     [{ drifts: { found: [drift] } }, 'report health'],
     [{ failedHash: 'h3' }, 'report health'],
     [{ gossipKeys: { primary: 'a'.repeat(16), held: [] } }, 'report gossipKeys'],
-    [{ supply: { certificates: [], challenges: 'c', keySets: [] } }, 'report supply'],
+    [{ supply: { certificates: [], challenges: 'c', keySets: [], withoutIdentity: [] } }, 'report supply'],
     [{ host: { ...host, gossipAddress: '127.20.0.8:1' } }, 'report names'],
     [{ host: { ...host, nodeList: 'd' } }, 'report names'],
     [{ host: { ...host, nodeList: 'd', naming } }, 'report names'],

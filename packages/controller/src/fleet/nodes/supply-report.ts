@@ -1,4 +1,4 @@
-import type { NodeReport__Output } from '@shoal/common';
+import { mostServicesOnNode, type NodeReport__Output } from '@shoal/common';
 import { maxCertificates } from '../../records/certificates/certificate-store.js';
 
 /** A certificate that a node's services use. See `CertificateInUse` in proto/shoal/v1/link.proto. */
@@ -21,6 +21,8 @@ export interface SupplyInUse {
   readonly challenges: string;
   /** Absent: none. */
   readonly keySets?: readonly KeySetInUse[];
+  /** Replicated services that run without their peer name. Absent: none. */
+  readonly withoutIdentity?: readonly string[];
 }
 
 /** Longest problem that is stored, in characters. */
@@ -47,5 +49,13 @@ export function supplyOf({ supply }: NodeReport__Output): { readonly supply?: Su
     unknown: used.unknown.slice(0, longestProblem),
     problem: used.problem.slice(0, longestProblem),
   }));
-  return { supply: { certificates, challenges: supply.challenges, ...(keySets.length > 0 && { keySets }) } };
+  const withoutIdentity = supply.withoutIdentity.slice(0, mostServicesOnNode);
+  return {
+    supply: {
+      certificates,
+      challenges: supply.challenges,
+      ...(keySets.length > 0 && { keySets }),
+      ...(withoutIdentity.length > 0 && { withoutIdentity }),
+    },
+  };
 }

@@ -314,9 +314,9 @@ export class FakeAgent {
   }
 
   /** Resolves with the certificate that the cluster's CA for services issues for the request. */
-  sign(name: string, csrPem: string): Promise<string> {
+  sign(name: string, csrPem: string, service = ''): Promise<string> {
     return new Promise((resolve, reject) => {
-      this.#link.SignCertificate({ name, csrPem }, (error, signed) =>
+      this.#link.SignCertificate({ name, csrPem, service }, (error, signed) =>
         signed === undefined ? reject(fromServiceError(error)) : resolve(signed.certificatePem),
       );
     });

@@ -113,9 +113,7 @@ export function createLinkHandlers(deps: LinkDeps): LinkHandlers {
       callers.node(call);
       return { packages: await deps.packages.forStep(call.request) };
     }),
-    SignCertificate: unary(async (call) =>
-      deps.certificates.sign(asLeader(call), call.request.name, call.request.csrPem),
-    ),
+    SignCertificate: unary(async (call) => deps.certificates.sign(asLeader(call), call.request)),
     ClaimTask: unary(async (call) => deps.taskReports.claim(asLeader(call), call.request)),
     ReportTaskRun: unary(async (call) => {
       await deps.taskReports.report(asLeader(call), call.request);

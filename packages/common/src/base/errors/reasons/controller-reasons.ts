@@ -476,6 +476,8 @@ export const controllerReasons = {
   'secrets-key-damaged': 'failed_precondition',
   /** This isn't a valid name for a certificate. */
   'certificate-name-invalid': 'invalid_input',
+  /** Names in `peers.shoal.internal` identify replicated services, so no other certificate can have one. */
+  'certificate-host-reserved': 'invalid_input',
   /** There is no such certificate. See `shoal certificate ls`. */
   'certificate-unknown': 'not_found',
   /** Somebody else changed the certificate at the same time. */

@@ -99,6 +99,7 @@ import type { ServiceChanges as _shoal_v1_ServiceChanges, ServiceChanges__Output
 import type { ServiceEvidence as _shoal_v1_ServiceEvidence, ServiceEvidence__Output as _shoal_v1_ServiceEvidence__Output } from './shoal/v1/ServiceEvidence.js';
 import type { ServiceFilesRequest as _shoal_v1_ServiceFilesRequest, ServiceFilesRequest__Output as _shoal_v1_ServiceFilesRequest__Output } from './shoal/v1/ServiceFilesRequest.js';
 import type { ServiceFilesResult as _shoal_v1_ServiceFilesResult, ServiceFilesResult__Output as _shoal_v1_ServiceFilesResult__Output } from './shoal/v1/ServiceFilesResult.js';
+import type { ServiceIdentity as _shoal_v1_ServiceIdentity, ServiceIdentity__Output as _shoal_v1_ServiceIdentity__Output } from './shoal/v1/ServiceIdentity.js';
 import type { ServiceReportRequest as _shoal_v1_ServiceReportRequest, ServiceReportRequest__Output as _shoal_v1_ServiceReportRequest__Output } from './shoal/v1/ServiceReportRequest.js';
 import type { ServiceReportResult as _shoal_v1_ServiceReportResult, ServiceReportResult__Output as _shoal_v1_ServiceReportResult__Output } from './shoal/v1/ServiceReportResult.js';
 import type { ServiceStatus as _shoal_v1_ServiceStatus, ServiceStatus__Output as _shoal_v1_ServiceStatus__Output } from './shoal/v1/ServiceStatus.js';
@@ -254,6 +255,7 @@ export interface ProtoGrpcType {
       ServiceEvidence: MessageTypeDefinition<_shoal_v1_ServiceEvidence, _shoal_v1_ServiceEvidence__Output>
       ServiceFilesRequest: MessageTypeDefinition<_shoal_v1_ServiceFilesRequest, _shoal_v1_ServiceFilesRequest__Output>
       ServiceFilesResult: MessageTypeDefinition<_shoal_v1_ServiceFilesResult, _shoal_v1_ServiceFilesResult__Output>
+      ServiceIdentity: MessageTypeDefinition<_shoal_v1_ServiceIdentity, _shoal_v1_ServiceIdentity__Output>
       ServiceReportRequest: MessageTypeDefinition<_shoal_v1_ServiceReportRequest, _shoal_v1_ServiceReportRequest__Output>
       ServiceReportResult: MessageTypeDefinition<_shoal_v1_ServiceReportResult, _shoal_v1_ServiceReportResult__Output>
       ServiceStatus: MessageTypeDefinition<_shoal_v1_ServiceStatus, _shoal_v1_ServiceStatus__Output>

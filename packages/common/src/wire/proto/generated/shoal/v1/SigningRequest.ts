@@ -7,6 +7,10 @@ export interface SigningRequest {
    * PKCS#10 as PEM, for an ECDSA P-256 key. Only the key is used: the controller chooses the host names.
    */
   'csrPem'?: (string);
+  /**
+   * The replicated service whose own certificate it is; see `ServiceIdentity`. Empty: the node's other services share it.
+   */
+  'service'?: (string);
 }
 
 export interface SigningRequest__Output {
@@ -15,4 +19,8 @@ export interface SigningRequest__Output {
    * PKCS#10 as PEM, for an ECDSA P-256 key. Only the key is used: the controller chooses the host names.
    */
   'csrPem': (string);
+  /**
+   * The replicated service whose own certificate it is; see `ServiceIdentity`. Empty: the node's other services share it.
+   */
+  'service': (string);
 }

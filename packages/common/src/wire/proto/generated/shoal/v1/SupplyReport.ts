@@ -13,6 +13,10 @@ export interface SupplyReport {
    */
   'challenges'?: (string);
   'keySets'?: (_shoal_v1_KeySetInUse)[];
+  /**
+   * Replicated services that run with a certificate from the cluster's CA that lacks their peer name.
+   */
+  'withoutIdentity'?: (string)[];
 }
 
 /**
@@ -25,4 +29,8 @@ export interface SupplyReport__Output {
    */
   'challenges': (string);
   'keySets': (_shoal_v1_KeySetInUse__Output)[];
+  /**
+   * Replicated services that run with a certificate from the cluster's CA that lacks their peer name.
+   */
+  'withoutIdentity': (string)[];
 }
