@@ -1,5 +1,8 @@
 import type { ReportDefinition, ServiceMember } from '@shoal/common';
 import t from 'tap';
+import { builtinCluster } from '../../changes/counts.test.support.js';
+import { admin } from '../../controller.test.support.js';
+import { callerOf } from '../../safety.test.support.js';
 import { type AskNode, collectReport } from './service-reports.js';
 
 const reports: ReportDefinition[] = [
@@ -48,4 +51,22 @@ t.test('unknown names are refused', async (t) => {
   );
   await t.rejects(collectReport({ name: 'db' }, [], members, ask), /has no reports/);
   await t.rejects(collectReport({ name: 'db', node: 'x' }, reports, members, ask), /"x" doesn't run/);
+});
+
+t.test("a service has its blueprint's reports, whether the spec names a version or not", async (t) => {
+  const cluster = await builtinCluster(t, { a: 'default' });
+  const call = callerOf(cluster.controller);
+  const vip = {
+    blueprint: 'keepalived',
+    nodes: ['a'],
+    params: { addresses: ['198.51.100.7'], service: 'web' },
+  };
+  const spec = JSON.stringify({
+    cluster: 'shoal',
+    services: { web: { blueprint: 'nginx', nodes: ['a'] }, vip },
+  });
+  await cluster.settled((await call(admin, 'spec.apply', { spec, reason: 'test' })).revision);
+  await t.rejects(call(admin, 'service.report', { name: 'vip', report: 'address' }), {
+    message: /did you mean "addresses"/,
+  });
 });
