@@ -174,6 +174,7 @@ export * from './model/disruption/check-peers.js';
 export * from './model/disruption/policy.js';
 export * from './model/firewall/advice.js';
 export * from './model/firewall/check-firewall.js';
+export * from './model/firewall/closing-gate.js';
 export * from './model/firewall/compile-policy.js';
 export * from './model/firewall/exposure.js';
 export * from './model/firewall/policy.js';

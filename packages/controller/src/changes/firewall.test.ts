@@ -165,5 +165,8 @@ t.test('what takes over an adopted program closes once all its nodes have record
   a.report({ visitors: [] });
   await until('it to close', () => shop()?.recording === undefined);
   t.same(await call(admin, 'firewall.close', {}), { closed: [] });
+  a.report({ recording: {}, visitors: [{ ...visitor('', 'refused'), caller: 'blog' }] });
+  await until('the refusal to fail the gate', () => shop()?.recording);
+  t.same(await call(admin, 'firewall.close', {}), { closed: ['shop'] });
   await t.rejects(call(admin, 'firewall.close', { services: ['shoq'] }), { message: /No service "shoq"/ });
 });

@@ -1,5 +1,6 @@
 import {
   admittingLine,
+  ClosingGate,
   compilePolicy,
   type Exposures,
   isPublicAddress,
@@ -15,7 +16,7 @@ import {
   versionsIn,
   visitedPort,
   visitorName,
-  withClosed,
+  withRecording,
 } from '@shoal/common';
 import type { NodeFirewall } from '../../upkeep/firewall/node-firewall.js';
 
@@ -31,6 +32,7 @@ export interface LocalFirewallDeps {
 export class LocalFirewall {
   readonly #deps: LocalFirewallDeps;
   readonly #queue = new SerialQueue();
+  readonly #gate = new ClosingGate(() => false);
   #content: SpecContent | undefined;
 
   constructor(deps: LocalFirewallDeps) {
@@ -48,7 +50,7 @@ export class LocalFirewall {
     const names = Object.keys(this.#deps.firewall.state().recording).filter(
       (name) => services?.includes(name) ?? true,
     );
-    await this.#send((known) => withClosed(known, names));
+    await this.#send((known) => withRecording(known, names, false));
     return names;
   }
 
@@ -56,8 +58,12 @@ export class LocalFirewall {
   review(): void {
     const state = this.#deps.firewall.state();
     const quiet = Object.keys(state.recording).filter((name) => mayClose(name, [state]));
-    if (quiet.length > 0)
-      this.close(quiet).catch((err: unknown) => this.#deps.logger.warn({ err }, 'ports not closed'));
+    const failed = this.#gate.failed([state], performance.now());
+    this.#gate.watch(quiet, performance.now());
+    if (quiet.length + failed.length === 0) return;
+    this.#send((known) => withRecording(withRecording(known, quiet, false), failed, true)).catch(
+      (err: unknown) => this.#deps.logger.warn({ err }, "the firewall's rules weren't updated"),
+    );
   }
 
   /** For the agent's status. */

@@ -56,11 +56,15 @@ export function runningExposures(services: Iterable<string>): Exposures {
   return Object.fromEntries([...services].map((name) => [name, { isWayIn: true, isRecording: true }]));
 }
 
-/** The exposures after these services have stopped recording. */
-export function withClosed(exposures: Exposures, services: readonly string[]): Exposures {
+/** The exposures after these services have stopped recording, or begun again. */
+export function withRecording(
+  exposures: Exposures,
+  services: readonly string[],
+  isRecording: boolean,
+): Exposures {
   const entries = Object.entries(exposures).map(([name, one]) => [
     name,
-    services.includes(name) ? { ...one, isRecording: false } : one,
+    services.includes(name) ? { ...one, isRecording } : one,
   ]);
   return Object.fromEntries(entries);
 }

@@ -1,5 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import {
+  ClosingGate,
   compilePolicy,
   type Exposures,
   type FirewallPolicy,
@@ -12,7 +13,7 @@ import {
   readFirewallState,
   runningExposures,
   SerialQueue,
-  withClosed,
+  withRecording,
   withUndeclared,
 } from '@shoal/common';
 import { getJson, putJson } from '../../base/store/json.js';
@@ -52,6 +53,9 @@ export class ClusterFirewall {
   readonly #deps: ClusterFirewallDeps;
   readonly #sender: PolicySender;
   readonly #queue = new SerialQueue();
+  readonly #gate = new ClosingGate((address) =>
+    this.#deps.nodes.addressedPlaces().some((node) => node.address === address),
+  );
   /** What the policy was made from. */
   #basis: { readonly versions?: ServiceVersions; readonly key?: string } = {};
   #isStored = false;
@@ -82,7 +86,7 @@ export class ClusterFirewall {
       this.#areNodesChanged = true;
     }, ['names']);
     await this.#update();
-    this.#timer = setInterval(() => void this.#update().then(() => this.#closeQuiet()), intervalMs).unref();
+    this.#timer = setInterval(() => void this.#update().then(() => this.#review()), intervalMs).unref();
   }
 
   async stop(): Promise<void> {
@@ -104,7 +108,7 @@ export class ClusterFirewall {
       recording && services.includes(name) ? name : [],
     );
     if (names.length === 0) return [];
-    await this.#queue.run(() => this.#compile(withClosed(this.exposures, names)));
+    await this.#queue.run(() => this.#compile(withRecording(this.exposures, names, false)));
     this.#deps.logger.info({ services: names }, 'ports closed');
     await this.#sender.confirmed;
     return names;
@@ -213,13 +217,29 @@ export class ClusterFirewall {
     this.#basis = { versions, key };
   }
 
-  /** A node of the service that is offline may have seen a client. One that only calls it has no say while it is. */
-  async #closeQuiet(): Promise<void> {
+  /** Closes the services that have recorded nobody, and takes that back if they then refuse another service. */
+  async #review(): Promise<void> {
     const { nodes, logger } = this.#deps;
     if (nodes.holds.isHeld) return;
+    const states = nodes.hosts.firewalls().map(([, state]) => state);
+    const [failed, quiet] = [this.#gate.failed(states, performance.now()), this.#quiet()];
+    this.#gate.watch(quiet, performance.now());
+    try {
+      await this.close(quiet);
+      if (failed.length === 0) return;
+      await this.#queue.run(() => this.#compile(withRecording(this.exposures, failed, true)));
+      logger.warn({ services: failed }, 'ports opened again, because closing them refused a service');
+    } catch (err) {
+      logger.warn({ err }, "the firewall's rules weren't updated");
+    }
+  }
+
+  /** A node of the service that is offline may have seen a client. One that only calls it has no say while it is. */
+  #quiet(): string[] {
+    const { nodes } = this.#deps;
     const isOver = (name: string) =>
       nodes.hosts.firewalls().some(([, { recording }]) => recording[name] === 0);
-    const quiet = this.policy.services
+    return this.policy.services
       .filter(({ name, recording }) => recording && isOver(name))
       .flatMap(({ name }) => {
         const own = new Set(this.nodesOf(name, false));
@@ -232,7 +252,5 @@ export class ClusterFirewall {
         );
         return states.length === voters.length && mayClose(name, states) ? name : [];
       });
-    if (quiet.length > 0)
-      await this.close(quiet).catch((err: unknown) => logger.warn({ err }, 'ports not closed'));
   }
 }
