@@ -188,6 +188,7 @@ t.test("a release keeps the policy's key, unless it changes a link or a port", a
     policyKey([...versionsIn(contentOf(before)), ...rolling({ ...before, shop }, 'shop')]);
   const key = await policyKey(versionsIn(contentOf(before)));
   t.equal(await keyWith(app(3000, { A: '2' })), key);
+  t.equal(await keyWith(app(3000, { A: 'shop@sha256:4000af' })), key, 'a digest is no address');
   for (const shop of [
     app(3001),
     app(3000, { A: call('api') }),

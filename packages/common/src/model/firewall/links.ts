@@ -55,7 +55,7 @@ export interface LiteralAddress {
   readonly port: number;
 }
 
-const hostAndPort = /(?<![\w.-])(?:([\w.-]{1,253})|\[([\da-f:]{2,39})\]):(\d{2,5})(?![\d.])/gi;
+const hostAndPort = /(?<![\w.-])(?:([\w.-]{1,253})|\[([\da-f:]{2,39})\]):(\d{2,5})(?![\w.])/gi;
 
 /** Each `HOST:PORT` in a service's parameters: in variables, or in the files of an adopted load balancer. */
 export const literalAddresses: (service: ServiceSpec) => readonly LiteralAddress[] = memoizeByIdentity(
