@@ -45,6 +45,6 @@ await t.test('one that was running without rules keeps its clients, until a comm
 });
 
 await t.test('stopping the services for good removes the rules', async (t) => {
-  await host.exec('shoal agent stop-services');
+  await host.exec('systemctl stop shoal-agent; shoal agent stop-services');
   t.notMatch((await host.exec('nft list tables')).stdout, 'shoal');
 });
