@@ -45,7 +45,8 @@ async function withPlainPassword(t: Test) {
     basedOn: 2,
     together: { writes: [] },
   };
-  await ended(controller, await controller.parts.specChanges.amend(change, admin));
+  const { queue, specChanges } = controller.parts;
+  await ended(controller, await queue.run(() => specChanges.amend(change, admin)));
   return { controller, agent, call, apply };
 }
 

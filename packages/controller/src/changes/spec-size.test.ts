@@ -33,7 +33,8 @@ t.test('a running spec that exceeds the limit can still be changed', async (t) =
   await t.rejects(apply(controller, shared(long)), /at most 900000 bytes/);
   const unchecked = { spec: shared(long), file: 'f', reason: '', basedOn: 1, together: { writes: [] } };
   await ended(controller, 1);
-  await ended(controller, await controller.parts.specChanges.amend(unchecked, admin));
+  const { queue, specChanges } = controller.parts;
+  await ended(controller, await queue.run(() => specChanges.amend(unchecked, admin)));
   t.has(await apply(controller, shared(`${long}more`)), { changed: true });
   await t.rejects(apply(controller, shared(long + long)), /at most 1800000 bytes/);
 });
