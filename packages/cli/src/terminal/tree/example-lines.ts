@@ -172,6 +172,9 @@ shoal members
 shoal members --local # Ask this host's agent
 shoal network
 shoal network --wait # Until encryption is on or off
+shoal firewall show
+shoal firewall show db # With the line that would admit each refused client
+shoal firewall close db # Don't wait for the end of its recording
 shoal system-update --dry-run # Show the updates of each host
 shoal system-update web-1 web-2
 shoal maintenance show --follow

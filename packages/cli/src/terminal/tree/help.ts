@@ -41,6 +41,7 @@ const groups: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     alert: 'Test the receivers of alerts',
   },
   'Certificates and protection:': {
+    firewall: 'Show who may connect to each service',
     certificate: 'Manage TLS certificates',
     route: 'Test a URL, or show a maintenance page',
     key: 'Show and rotate the keys that sign tokens',
