@@ -54,6 +54,16 @@ test('the map', { skip: needs('chromium') }, async (t) => {
     await checkLooks(t, page, 'map');
   });
 
+  await t.test('names whom a firewall has refused, and in the table the line that admits them', async (t) => {
+    await open(smallMap().refusal('db', 'auth', 'gw-1'));
+    await service('db').getByText('Refused auth on gw-1').waitFor();
+    await checkLooks(t, page, 'map-refusal');
+    const size = page.viewportSize() ?? { width: 1280, height: 800 };
+    await page.setViewportSize({ width: 390, height: 800 });
+    t.match(await table(page, /^Map/).textContent(), 'in services.auth, add to needs: [db]');
+    await page.setViewportSize(size);
+  });
+
   await t.test('moves only under the pointer, and never with reduced motion', async (t) => {
     await open(smallMap());
     const isMoving = () => page.evaluate('document.querySelector(".map-flow").getAnimations().length > 0');

@@ -56,6 +56,14 @@ export class MadeUpMap {
     return this;
   }
 
+  refusal(service: string, caller: string, node: string): this {
+    const who = { client: `${caller} on ${node}`, caller, node, isInternet: false };
+    const remedy = `in services.${caller}, add to needs: [${service}]`;
+    const refused = [{ ...who, port: 'port 5432', outcome: 'refused', lastAt: Date.now(), remedy } as const];
+    this.#vertices.set(service, { ...this.#get(service), refused });
+    return this;
+  }
+
   fault(service: string, node: string, text: string, affected: readonly string[] = []): this {
     const mark = (name: string, health: TopologyVertex['health']) => {
       this.#vertices.set(name, { ...this.#get(name), health });
