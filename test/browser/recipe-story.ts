@@ -9,7 +9,7 @@ const { FakeAgent, enroll } = (await import(
 
 /** Without a loopback address, recipes take it for a host of its own. */
 class FakeHost extends FakeAgent {
-  override facts = { supervisor: 'systemd' };
+  override facts = { supervisor: 'systemd', firewall: 'nftables' };
 
   override send(message: AgentMessage): void {
     super.send({ ...message, ...(message.hello && { hello: { ...message.hello, gossipAddress: '' } }) });
