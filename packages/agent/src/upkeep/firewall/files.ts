@@ -1,6 +1,6 @@
 import { restoreDropin } from '../../host/nftables.js';
 import type { Identity } from './identities.js';
-import { table } from './ruleset.js';
+import { bridgeTable, table } from './ruleset.js';
 
 export const firewallDirectory = '/etc/shoal-firewall';
 /** Loads the rules at boot. Stopping it removes them. */
@@ -53,6 +53,7 @@ RemainAfterExit=yes
 ExecStart=/bin/sh ${loader}
 SuccessExitStatus=${containersUnknown}
 ExecStop=-/usr/sbin/nft delete table ${table}
+ExecStop=-/usr/sbin/nft delete table ${bridgeTable}
 
 [Install]
 WantedBy=multi-user.target

@@ -3,8 +3,10 @@ import { groupBy, sha256 } from '@shoal/common';
 import type { Addresses, Guard } from './guards.js';
 import type { Identity } from './identities.js';
 
-/** The nftables table with all rules. */
+/** The nftables table with the rules. */
 export const table = 'inet shoal_firewall';
+/** Only on a host with containers on the bridge. */
+export const bridgeTable = 'bridge shoal_firewall';
 
 /** The sets in which the rules note visitors, without their suffix 4 or 6. Public ports can fill theirs, so it is separate. */
 export const visitorSets = ['clients', 'strangers', 'neighbors'] as const;
@@ -38,6 +40,13 @@ function among(
 ): string[] {
   const own = addresses.filter((one) => has(one.replace(/\/\d+$/, '')));
   return own.length === 0 ? [] : [`${ip} ${end} ${braces(own)}`];
+}
+
+/** Matches for one end of a container's frames. Empty if it isn't on the bridge. */
+function frames(end: 'saddr' | 'daddr', { macs = [] }: Identity): string[] {
+  return macs.map((mac) =>
+    mac.length < 17 ? `ether ${end} & ff:ff:ff:ff:00:00 == ${mac}:00:00` : `ether ${end} ${mac}`,
+  );
 }
 
 /** Behind NAT, the announced address isn't local. */
@@ -157,14 +166,7 @@ function chainsOf(guards: readonly Guard[], identities: readonly Identity[], add
       ...(guardsBridge ? bridges.map((name) => `${isOpening} oifname ${name} goto refuse`) : []),
       'goto pass',
     ],
-    bridged: identities.flatMap((one) =>
-      (one.macs ?? []).map((mac) =>
-        marked(
-          mac.length < 17 ? `ether saddr & ff:ff:ff:ff:00:00 == ${mac}:00:00` : `ether saddr ${mac}`,
-          one,
-        ),
-      ),
-    ),
+    bridged: identities.flatMap((one) => frames('saddr', one).map((match) => marked(match, one))),
     // The loader fills this one, because only a running unit has a control group.
     containers: [],
     leaving: [
@@ -186,6 +188,38 @@ function chainsOf(guards: readonly Guard[], identities: readonly Identity[], add
   };
 }
 
+/**
+ * Containers on one bridge reach each other without the host's IP rules. Admitted ones must pass here too, because with
+ * `br_netfilter`, a connection to a published port is also bridged.
+ */
+function bridgeChains(guards: readonly Guard[], containers: readonly Identity[]): Chains {
+  const closed = containers.flatMap((to) => {
+    const rules = guards.filter(({ service }) => to.services.includes(service)).map(({ rule }) => rule);
+    if (!rules.every((rule) => rule?.tolerates === 'nobody')) return [];
+    const linked = [...to.services, ...rules.flatMap((rule) => rule?.services ?? [])];
+    const admitted = containers.filter(({ services }) => services.some((one) => linked.includes(one)));
+    return frames('daddr', to).flatMap((match) => [
+      ...admitted.flatMap((from) => frames('saddr', from)).map((from) => `${match} ${from} accept`),
+      `${match} drop`,
+    ]);
+  });
+  return {
+    closed,
+    opening: containers.flatMap((from) => frames('saddr', from)).map((match) => `${match} goto closed`),
+    forward: ['type filter hook forward priority 0; policy accept;', `${isOpening} goto opening`],
+  };
+}
+
+function chainsText(chains: Chains): string {
+  return Object.entries(chains)
+    .map(([name, rules]) => `  chain ${name} {\n${rules.map((rule) => `    ${rule}\n`).join('')}  }\n`)
+    .join('');
+}
+
+function tableText(name: string, body: string): string {
+  return `table ${name}\nflush table ${name}\ntable ${name} {\n${body}}\n`;
+}
+
 /** It replaces all rules in one transaction, whether the table exists or not, and keeps what the sets have noted. */
 export function rulesetOf(
   guards: readonly Guard[],
@@ -198,12 +232,12 @@ export function rulesetOf(
       return `  set ${set}${suffix} { type ${key}; size 4096; flags dynamic; }\n`;
     }),
   );
-  const chains = Object.entries(chainsOf(guards, identities, addresses)).map(
-    ([name, rules]) => `  chain ${name} {\n${rules.map((rule) => `    ${rule}\n`).join('')}  }\n`,
-  );
-  const body = [...sets, ...chains].join('');
+  const containers = identities.filter(({ macs }) => macs);
+  const body = [
+    tableText(table, sets.join('') + chainsText(chainsOf(guards, identities, addresses))),
+    containers.length === 0 ? '' : tableText(bridgeTable, chainsText(bridgeChains(guards, containers))),
+  ].join('');
   const digest = sha256(body).slice(0, 16);
   const stamped = body.replace(`${isOpening} goto arriving`, `$& comment "${digest}"`);
-  const head = `# Written by Shoal. Changes are overwritten.\ntable ${table}\nflush table ${table}\n`;
-  return { text: `${head}table ${table} {\n${stamped}}\n`, digest };
+  return { text: `# Written by Shoal. Changes are overwritten.\n${stamped}`, digest };
 }
