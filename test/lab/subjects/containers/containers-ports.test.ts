@@ -1,4 +1,5 @@
 import t from 'tap';
+import { reachedBy } from '../firewall/port-scan.js';
 import { startOneNode } from './containers-one-node.js';
 
 // The closed ports of containers on the bridge.
@@ -27,9 +28,9 @@ t.test("a load balancer also closes a container's published port, and its bridge
   for (const name of ['caller', 'stranger']) spec.services[name].params.containerPort = 8080;
   await cluster.apply(JSON.stringify(spec), 'a test');
   const bridgeAddress = await one.shell("podman inspect -f '{{.NetworkSettings.IPAddress}}' shoal-web");
-  const reaches = async (from: string, address: string) => {
-    const connect = ['podman', 'exec', `shoal-${from}`, '/bin/sh', '-c', `: > /dev/tcp/${address}/8080`];
-    return (await node.exec(['timeout', '-s', 'KILL', '5', ...connect], { check: false })).code === 0;
+  const reaches = async (name: string, address: string) => {
+    const prober = { name, host: node, shell: ['podman', 'exec', `shoal-${name}`, '/bin/sh'] };
+    return (await reachedBy(prober, [{ host: node, owner: 'web', address, port: 8080 }])).length === 1;
   };
   for (const isFiltered of [0, 1]) {
     const setting = `net.bridge.bridge-nf-call-iptables=${isFiltered}`;
