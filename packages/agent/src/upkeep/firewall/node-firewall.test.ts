@@ -113,8 +113,18 @@ t.test('an undeclared client keeps it open, until it is admitted or stays away f
 t.test("an admitted node that uses another service's floating address keeps it open too", async (t) => {
   const { firewall, pass } = await setUp(t);
   await firewall.receive(policyWith({ recording: 'anyone' }), 'a');
+  await pass(1);
   await pass(30, '10.0.0.2');
   t.match(firewall.state().visitors, [{ address: '10.0.0.2', isElsewhere: true }]);
+});
+
+t.test('a caller that was seen while the rules that admit it were loaded is forgotten', async (t) => {
+  const { firewall, pass } = await setUp(t);
+  await firewall.receive(policyWith({ recording: 'anyone', linked: ['shop'] }), 'a');
+  await pass(30, '10.0.0.2');
+  await firewall.receive(policyWith({ recording: 'anyone' }), 'b');
+  await pass(0, '10.0.0.2');
+  t.ok(mayClose('shop', [firewall.state()]));
 });
 
 t.test('time without rules counts for nothing, and deleted rules return', async (t) => {

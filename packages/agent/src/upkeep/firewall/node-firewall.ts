@@ -62,6 +62,8 @@ export class NodeFirewall {
   #watchedAt: number | undefined;
   #known = { stored: '', reported: '' };
   #isDue = false;
+  /** The table may hold sightings from before the present rules. */
+  #isReloaded = false;
   #timer: NodeJS.Timeout | undefined;
 
   constructor(deps: NodeFirewallDeps) {
@@ -196,7 +198,11 @@ export class NodeFirewall {
     if (loaded === undefined) return;
     const { digest, sightings = [] } = (await host.collect()) ?? {};
     const [now, elapsed] = [clock.now(), clock.elapsed()];
-    const seen = visitorsOf(sightings, loaded, now);
+    // A busy client is seen until the moment in which it is admitted. That doesn't show that it uses a wrong address.
+    const seen = visitorsOf(sightings, loaded, now).filter(
+      ({ isElsewhere }) => !(isElsewhere && this.#isReloaded),
+    );
+    this.#isReloaded = false;
     for (const { service, outcome, address } of seen)
       if (outcome === 'refused' && isPublicAddress(address) && !loaded.addresses.nodes().includes(address))
         this.#scans.set(service, (this.#scans.get(service) ?? 0) + 1);
@@ -236,6 +242,7 @@ export class NodeFirewall {
     const before = this.#loaded;
     if (before?.digest !== ruleset.digest || !isDeepStrictEqual(before.identities, identities)) {
       this.#loaded = undefined;
+      this.#isReloaded = true;
       this.#problem = (await host.load(ruleset, identities, before === undefined)) ? '' : containerProblem;
       if (before === undefined) this.#watchedAt = clock.elapsed();
     }
