@@ -188,7 +188,7 @@ test('a demo with the service on this machine: start, stop and start again', asy
     for (const path of ['users', 'sessions', 'account', 'additions', 'uploads'])
       await api.request('GET', `${base}/${path}`);
     const operated =
-      'controller controllers network recovery maintenance under-attack upgrade nodes/node-1/removal nodes/node-1/balancers';
+      'controller controllers network firewall recovery maintenance under-attack upgrade nodes/node-1/removal nodes/node-1/balancers';
     for (const path of `${lists} ${changes} ${measured} ${operated}`.split(' '))
       await api.request('GET', `${base}/${path}`);
     await api.request('GET', `${base}/nodes/node-1`);

@@ -86,12 +86,16 @@ t.test(
     const { controller, maintenance, a, b, control, release, statusOf } = await cluster(t);
     await control('web');
     await answer(a, 1, 'prepare');
+    // A busy node is offered its manifest again, and finishing that would end the hang.
+    a.behavior = 'hold';
     a.sendReport({ state: 'CONVERGING' });
+    await until('the offer', () => a.report.convergingHash);
     await until('its report', () => controller.parts.nodes.view('a').status === 'converging');
     t.notOk((await control('api')).waits);
     await pass(a, 2);
     await pass(b, 2);
-    a.sendReport({ state: 'IDLE' });
+    a.behavior = 'converge';
+    a.finish(a.report.convergingHash ?? '', 1);
     await ended(controller, await release('api', 'two'));
     t.same([await statusOf(1), await statusOf(2)], ['running', 'succeeded']);
     t.equal((await maintenance.get())?.id, 1, 'the one in progress is shown');

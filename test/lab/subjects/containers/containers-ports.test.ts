@@ -1,5 +1,4 @@
 import t from 'tap';
-import { reachedBy } from '../firewall/port-scan.js';
 import { startOneNode } from './containers-one-node.js';
 
 // The closed ports of containers on the bridge.
@@ -29,8 +28,15 @@ t.test("a load balancer also closes a container's published port, and its bridge
   await cluster.apply(JSON.stringify(spec), 'a test');
   const bridgeAddress = await one.shell("podman inspect -f '{{.NetworkSettings.IPAddress}}' shoal-web");
   const reaches = async (name: string, address: string) => {
-    const prober = { name, host: node, shell: ['podman', 'exec', `shoal-${name}`, '/bin/sh'] };
-    return (await reachedBy(prober, [{ host: node, owner: 'web', address, port: 8080 }])).length === 1;
+    const connect = [
+      'podman',
+      'exec',
+      `shoal-${name}`,
+      '/bin/sh',
+      '-c',
+      `nc -w 5 ${address} 8080 -e /bin/true`,
+    ];
+    return (await node.exec(connect, { check: false })).code === 0;
   };
   for (const isFiltered of [0, 1]) {
     const setting = `net.bridge.bridge-nf-call-iptables=${isFiltered}`;
