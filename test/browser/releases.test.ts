@@ -210,7 +210,14 @@ test('a long history has pages, a migration is confirmed, and a queue is shown',
         input.has('before')
           ? { releases: [release(2)] }
           : { releases: [7, 6, 5, 4, 3].map(release), next: 3 },
-      'release.plan': () => ({ revision: 2, changes: [], secrets: [], warnings: [], migrations }),
+      'release.plan': () => ({
+        revision: 2,
+        changes: [],
+        secrets: [],
+        warnings: [],
+        migrations,
+        oldSecrets: [],
+      }),
     },
     '/services/auth',
   );

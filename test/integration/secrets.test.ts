@@ -266,7 +266,7 @@ test('a secret only exists where it is used', async (t) => {
     const plan = await shoal('', 'plan', spec);
     t.match(plan.output, /~ secret app-key: new value \(app\)/);
     t.match(plan.output, /node-1: change \(app\)/);
-    t.match(await post('/spec/restore', { revision: 1 }, cookie), { status: 200 });
+    t.match(await post('/spec/restore', { revision: 1, oldSecrets: true }, cookie), { status: 200 });
     await until('the value of revision 1', async () => (await shownConf()).includes(one));
     await post('/secrets/app-key', { value: two }, cookie);
     t.match(await shoal('', 'apply', spec), { code: 0 });

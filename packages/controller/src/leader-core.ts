@@ -17,6 +17,7 @@ import { LossDetector } from './changes/loss-detector.js';
 import { NodeChanges } from './changes/node-changes.js';
 import { AbsenceTracker } from './changes/placement/absence-tracker.js';
 import { Placer } from './changes/placement/placer.js';
+import { ReleaseHistory } from './changes/releases/release-history.js';
 import { createDisclose } from './changes/scopes/disclose.js';
 import { Scopes } from './changes/scopes/scopes.js';
 import { SpecChanges } from './changes/spec-changes.js';
@@ -26,6 +27,7 @@ import { SpecResolver } from './changes/spec-resolver.js';
 import { UploadCatalog } from './changes/uploads/catalog.js';
 import { Releases } from './changes/uploads/releases.js';
 import type { UploadReplicas } from './changes/uploads/replicas.js';
+import { WayBack } from './changes/way-back/way-back.js';
 import { CertificateDelivery } from './fleet/certificate-delivery/certificate-delivery.js';
 import { ClusterFirewall } from './fleet/firewall/cluster-firewall.js';
 import { PortChanges } from './fleet/firewall/port-changes.js';
@@ -108,6 +110,7 @@ export interface CoreModules {
   readonly maintenance: Maintenance;
   readonly placer: Placer;
   readonly resolver: SpecResolver;
+  readonly wayBack: WayBack;
   readonly checker: SpecChecker;
   readonly planner: SpecPlanner;
   readonly specChanges: SpecChanges;
@@ -324,7 +327,9 @@ export async function openCore(deps: CoreDeps, stops: ShutdownStack): Promise<Co
     releasedHashes: () => library.releasedHashes(),
     isKept: (blueprint) => apply.keepBlueprints && library.isBuiltin(blueprint),
   });
-  const serviceEdits = new ServiceEdits({ store, taskRuns, revisions, manifests, rollouts, nodes });
+  const serviceEdits = new ServiceEdits({ store, revisions, manifests, rollouts, nodes });
+  const history = new ReleaseHistory({ store, rollouts });
+  const wayBack = new WayBack({ serviceEdits, history, taskRuns, rollouts, revisions, manifests, vault });
   const planner = new SpecPlanner({
     portChanges,
     serviceEdits,
@@ -334,6 +339,7 @@ export async function openCore(deps: CoreDeps, stops: ShutdownStack): Promise<Co
     resolver,
     certificateDelivery,
     losses,
+    wayBack,
     checker,
     revisions,
     manifests,
@@ -350,6 +356,7 @@ export async function openCore(deps: CoreDeps, stops: ShutdownStack): Promise<Co
     resolver,
     creations,
     losses,
+    wayBack,
     scopes,
     revisions,
     manifests,
@@ -419,6 +426,7 @@ export async function openCore(deps: CoreDeps, stops: ShutdownStack): Promise<Co
     maintenance,
     placer,
     resolver,
+    wayBack,
     checker,
     planner,
     specChanges,

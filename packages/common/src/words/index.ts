@@ -39,3 +39,4 @@ export * from './service-metrics.js';
 export * from './status-classes.js';
 export * from './task-words.js';
 export * from './upgrade-words.js';
+export * from './way-back.js';

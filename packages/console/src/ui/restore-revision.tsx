@@ -8,7 +8,6 @@ import { useQuery } from '../data/lib/use-query.js';
 import { useRequest } from '../data/lib/use-request.js';
 import { readNewestRevision } from '../data/state/cluster.js';
 import { navigate } from '../data/state/router.js';
-import { Checkbox } from './checkbox.js';
 import { Dialog, DialogActions } from './dialog.js';
 import { DrainedNodes } from './drained-nodes.js';
 import { LostRules } from './lost-rules.js';
@@ -17,6 +16,7 @@ import { PausesGit } from './pauses-git.js';
 import { ReasonField } from './reason-field.js';
 import { RevisionDifference } from './revision-difference.js';
 import { StrategyField } from './strategy-field.js';
+import { useWayBack } from './use-way-back.js';
 
 interface RestoreRevisionProps {
   readonly revision: number;
@@ -41,8 +41,7 @@ export function RestoreRevision(props: RestoreRevisionProps): JSX.Element {
   const [reason, setReason] = useState('');
   const [strategy, setStrategy] = useState<RolloutStrategy>();
   const [unchanged, setUnchanged] = useState(false);
-  // Undefined until the controller has refused to pass a migration.
-  const [pastMigrations, setPastMigrations] = useState<boolean>();
+  const wayBack = useWayBack();
   const { busy, error, run } = useRequest();
   // An undo must be quick, so it doesn't wait for this, and works without it.
   const lostRules = useQuery(
@@ -64,18 +63,18 @@ export function RestoreRevision(props: RestoreRevisionProps): JSX.Element {
         const input = {
           revision,
           // Other services may change meanwhile.
-          ...(services ? { settings, pastMigrations: pastMigrations === true } : { basedOn }),
+          ...(services ? { settings } : { basedOn }),
           ...(services?.length ? { services } : {}),
           ...(reason === '' ? {} : { reason }),
           ...(strategy === undefined ? {} : { strategy }),
         };
-        const result = await call('spec.restore', input);
+        const result = await wayBack.send((isAccepted) =>
+          call('spec.restore', { ...input, pastMigrations: isAccepted, oldSecrets: isAccepted }),
+        );
         if (!result.changed) return setUnchanged(true);
         navigate(`/rollouts/${result.revision}`);
       } catch (thrown) {
-        const error = ApiError.from(thrown);
-        if (error.reason === 'release-migrated') setPastMigrations(false);
-        if (error.code === 'conflict') readNewestRevision().catch(() => undefined);
+        if (ApiError.from(thrown).code === 'conflict') readNewestRevision().catch(() => undefined);
         throw thrown;
       }
     });
@@ -111,11 +110,7 @@ export function RestoreRevision(props: RestoreRevisionProps): JSX.Element {
         <PausesGit />
         <DrainedNodes />
         {error !== undefined && <ErrorNotice error={error} />}
-        {pastMigrations !== undefined && (
-          <Checkbox checked={pastMigrations} onChange={setPastMigrations}>
-            Roll back anyway
-          </Checkbox>
-        )}
+        {wayBack.checkbox}
         {unchanged && <p role="status">The cluster already runs this. Nothing was committed.</p>}
         <StrategyField
           value={strategy}

@@ -136,7 +136,7 @@ t.test('a value that was undone stays undone, and its revert touches no service'
   t.equal(parts.vault.reveal('page'), 'first value');
 
   await apply(bad);
-  await parts.specChanges.restore({ revision: 3 }, admin);
+  await parts.specChanges.restore({ revision: 3, oldSecrets: true }, admin);
   t.match(await apply({ spec }), { revision: 5, changed: false }, 'the same after a restore');
   t.match(await parts.secrets.list(), [{ isPending: false }, { isPending: false }]);
 });

@@ -46,11 +46,13 @@ import type { Scopes } from './scopes/scopes.js';
 import type { SpecText } from './spec-checker.js';
 import type { Reach, ResolvedPlacement, SpecResolver } from './spec-resolver.js';
 import { type RevisionWithSpec, summarizeRevision } from './summarize-revision.js';
+import type { WayBack, WayBackRequest } from './way-back/way-back.js';
 
 export interface CommitsDeps {
   readonly resolver: Pick<SpecResolver, 'place' | 'keepForeign' | 'dormant' | 'ownership'>;
   readonly creations: Creations;
   readonly losses: Pick<LossDetector, 'check'>;
+  readonly wayBack: Pick<WayBack, 'check'>;
   readonly scopes: Pick<Scopes, 'admit' | 'checkOwned'>;
   readonly revisions: Pick<Revisions, 'record' | 'list'>;
   readonly manifests: Pick<Manifests, 'content' | 'parsed' | 'compiled'>;
@@ -84,6 +86,8 @@ export interface Change extends SpecText, Reach {
   readonly confirmed?: boolean;
   /** The author accepts that it reverts changes of others. */
   readonly allowReverts?: boolean;
+  /** Absent: it can't go back, or is a rollback that the controller makes. */
+  readonly wayBack?: WayBackRequest;
   readonly attached?: OpenedAttachments | undefined;
   readonly commit?: RevisionCommit;
   /** Strategy for this rollout only. Default: from the spec. */
@@ -162,6 +166,7 @@ export class Commits {
       return { revision: latest, changed: false, ...(warnings.length > 0 && { warnings }) };
     }
     const { reason, file, strategy, accept, isUndo, isUrgent } = input;
+    if (input.wayBack) await this.#deps.wayBack.check(decided, owned, input.wayBack);
     // An author who names the base revision has seen the changes of others.
     const mayRevert = input.allowReverts === true || input.basedOn !== undefined;
     const losses = input.confirmed
@@ -197,6 +202,8 @@ export class Commits {
         basedOn: latest,
         strategy,
         accept,
+        ...(input.wayBack?.pastMigrations && { pastMigrations: true }),
+        ...(input.wayBack?.oldSecrets && { oldSecrets: true }),
         ...(input.commit && { commit: input.commit.id }),
         ...input.audited?.input,
       },

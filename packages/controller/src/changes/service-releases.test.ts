@@ -86,7 +86,11 @@ t.test('secrets and blueprints are renewed and restored only if no other service
   const second = (await c.wanted()).secrets;
   t.match(await c.serviceReleases.plan({ service: 'a' }, admin), { revision: 1, warnings: [/shared keeps/] });
   for (const service of ['a', 'db'])
-    t.same((await c.done(c.serviceReleases.restore({ service }, owner(service)))).services, [service]);
+    t.same(
+      (await c.done(c.serviceReleases.restore({ service, oldSecrets: service === 'db' }, owner(service))))
+        .services,
+      [service],
+    );
   const { secrets, blueprints } = await c.wanted();
   t.same(secrets, { own: first['own'], shared: second['shared'] });
   t.same(
@@ -179,7 +183,13 @@ t.test('a whole spec leaves a refused release alone, unless it does nothing but 
   t.equal(c.running('shop')[0], 's2');
 
   const other = await withRefusedShop(t);
-  await other.done(other.applyWhole(other.first));
+  await t.rejects(other.applyWhole(other.first), refused);
+  await other.done(
+    other.specChanges.apply(
+      { spec: other.first, file, reason: '', confirmed: true, pastMigrations: true },
+      admin,
+    ),
+  );
   t.same(other.running('shop'), ['s1', 's1']);
 });
 

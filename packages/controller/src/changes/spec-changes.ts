@@ -3,6 +3,7 @@ import {
   type BlueprintSet,
   type EditedSpec,
   type HiddenNames,
+  type MigrationOptions,
   meantOrKnown,
   type OperationInput,
   type Placement,
@@ -27,7 +28,6 @@ import type { Vault } from '../records/vault/vault.js';
 import { type OpenedAttachments, openAttachments, withAttached } from './attachments.js';
 import type { Change, Commits } from './commits.js';
 import type { Creations } from './creations.js';
-import { refuseMigrations } from './edits/passed-migrations.js';
 import type { RestoredSpec } from './edits/restore-services.js';
 import type { EditRequest, ServiceEdits } from './edits/service-edits.js';
 import { keepImages, type Subset, withExtenders } from './edits/subset.js';
@@ -82,6 +82,7 @@ export class SpecChanges {
   async apply(
     input: SpecAttachments &
       EditRequest &
+      MigrationOptions &
       Pick<
         Change,
         | 'audited'
@@ -128,7 +129,8 @@ export class SpecChanges {
       const reverts = await releases.reverts(spec, checked.request);
       const images = subset ? keepImages(subset, spec, pins.images) : pins.images;
       const change = { ...input, spec: text, sent: input.spec, reverts, document, images, attached, subset };
-      return withWarnings(await commits.commit(change, spec, blueprints, actor), [
+      const wayBack = { pastMigrations: input.pastMigrations === true };
+      return withWarnings(await commits.commit({ ...change, wayBack }, spec, blueprints, actor), [
         ...checked.warnings,
         ...pins.warnings,
       ]);
@@ -143,9 +145,18 @@ export class SpecChanges {
    */
   async restore(input: OperationInput<'spec.restore'>, actor: Actor): Promise<ApplyResult> {
     const { scopes, serviceEdits, queue } = this.#deps;
-    const { revision, services = [], settings, pastMigrations, reason, ...options } = input;
+    const {
+      revision,
+      services = [],
+      settings,
+      pastMigrations = false,
+      oldSecrets = false,
+      reason,
+      ...options
+    } = input;
     const units = unitsOf({ services, ...(settings && { settings }) });
-    const change = { ...options, reason: reason || `restores revision ${revision}` };
+    const wayBack = { pastMigrations, oldSecrets, restores: revision };
+    const change = { ...options, wayBack, reason: reason || `restores revision ${revision}` };
     return queue.run(async () => {
       if (units.length === 0) return this.#restore(revision, change, actor, await scopes.hiddenNames(actor));
       const restored = await serviceEdits.restoredAt(revision, units);
@@ -159,8 +170,7 @@ export class SpecChanges {
           'service-unknown',
           `There is no service "${unknown}"${meantOrKnown(unknown, known)}`,
         );
-      if (!pastMigrations) refuseMigrations((await serviceEdits.lastRelease(restored, revision)).migrations);
-      const noted = { restored: revision, services, settings, pastMigrations, accept: undefined };
+      const noted = { restored: revision, services, settings, accept: undefined };
       return this.commitRestore(
         checked,
         { ...change, audited: { operation: 'spec.restore', input: noted } },

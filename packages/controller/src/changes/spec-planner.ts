@@ -66,6 +66,7 @@ import type { Scopes } from './scopes/scopes.js';
 import type { SpecChecker } from './spec-checker.js';
 import type { Ownership, Pins, Reach, SpecResolver } from './spec-resolver.js';
 import type { Releases } from './uploads/releases.js';
+import type { WayBack } from './way-back/way-back.js';
 
 export interface SpecPlannerDeps {
   readonly checker: Pick<SpecChecker, 'check'>;
@@ -73,6 +74,7 @@ export interface SpecPlannerDeps {
   readonly resolver: SpecResolver;
   readonly serviceEdits: Pick<ServiceEdits, 'merge'>;
   readonly losses: Pick<LossDetector, 'of'>;
+  readonly wayBack: Pick<WayBack, 'losses'>;
   readonly portChanges: Pick<PortChanges, 'describe'>;
   readonly revisions: Pick<Revisions, 'record'>;
   readonly manifests: Manifests;
@@ -164,6 +166,7 @@ export class SpecPlanner {
     const losses = [
       ...(await this.#deps.losses.of(content, actor.name, subset && [...subset.services, ...owned])),
       ...(await releases.reverts(spec, request)),
+      ...(await this.#deps.wayBack.losses(content, owned)),
     ];
     const forSecrets = await planSecrets(
       creation.spec,

@@ -71,7 +71,9 @@ t.test('without a retention, old revisions leave the memory but stay in the stor
   const inMemory = range(1, 24).filter((revision) => stateOf(controller).manifests.spec(revision));
   t.ok(inMemory.length < 22 && !inMemory.includes(2), `${inMemory}`);
   t.ok(inMemory.includes(1), 'b runs it');
-  t.match(await controller.parts.specChanges.restore({ revision: 2 }, admin), { revision: 25 });
+  t.match(await controller.parts.specChanges.restore({ revision: 2, oldSecrets: true }, admin), {
+    revision: 25,
+  });
 });
 
 t.test('retention removes old revisions, except what an offline node runs', async (t) => {
@@ -84,7 +86,7 @@ t.test('retention removes old revisions, except what an offline node runs', asyn
 
   const second = await start(t, directory, config);
   await checkRemoved(t, second);
-  t.match(await second.parts.specChanges.restore({ revision: 1 }, admin), { revision: 14 });
+  t.match(await second.parts.specChanges.restore({ revision: 1, oldSecrets: true }, admin), { revision: 14 });
 });
 
 t.test('on etcd, the next leader continues after a removal', { skip: needs('etcd') }, async (t) => {

@@ -102,7 +102,13 @@ t.test(
     t.match(await said('plan', '/root/next.yaml'), /the task migrate runs once.*it keeps the new version/s);
     t.match(await apply(spec('v2', 'sleep 3', {}, together)), /^0:.*waiting: migrate is running on web/s);
     t.match(await apply(spec('v2', 'sleep 1', {}, together)), /^0:/);
-    t.match(await said('revision', 'restore', '1'), /^0:/);
+    t.match(
+      await said('undo', '--to', '1', 'web', '--yes'),
+      /^5:.*has migrated the data of web.*--past-migrations/s,
+    );
+    t.match(await said('revision', 'restore', '1'), /^5:.*has migrated the data of web.*--past-migrations/s);
+    t.match(await apply(spec('v1')), /^5:.*has migrated the data of web.*--past-migrations/s);
+    t.match(await said('revision', 'restore', '1', '--past-migrations'), /^0:/);
     t.strictSame(await versions(), ['v1', 'v1']);
     t.match(await witness.heard(), [/^begin v1/, 'end v1', /^begin v2/, 'end v2']);
     t.equal((await witness.heard()).length, 4);
@@ -169,7 +175,7 @@ t.test('under load', async (t) => {
     t.match(await said('rollout', 'abort'), 'the old version may not work after it');
     t.match(await apply(spec('v5', 'false')), /^7:/);
     t.strictSame(await versions(), ['down', 'v1'], 'another failure leaves it there');
-    t.match(await said('revision', 'restore', '1'), /^0:/);
+    t.match(await said('revision', 'restore', '1', '--past-migrations'), /^0:/);
     t.strictSame(await versions(), ['v1', 'v1']);
     t.match(await cluster.node(web1), { status: 'ok', draining: { length: 0 } });
   });

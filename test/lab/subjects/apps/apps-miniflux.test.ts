@@ -149,7 +149,7 @@ t.test('a broken release', async (t) => {
       '2.3.6',
       '2.3.6',
     ]);
-    await cluster.shoal(['revision', 'restore', '2'], patiently);
+    await cluster.shoal(['revision', 'restore', '2', '--past-migrations'], patiently);
   };
   t.equal(await failuresDuring(t, breakAndRestore), 0);
   t.equal((await migrations()).length, 3, 'the restore ran none');

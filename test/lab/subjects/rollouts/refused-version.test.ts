@@ -153,6 +153,6 @@ t.test('the only instance serves although its rehearsal has failed, until a rest
   t.comment(text);
   t.match(text, /^7:.*step rehearsal.*shop keeps the new version/s);
   await serves('v4');
-  t.match(await said('revision', 'restore', '4'), /^0:/);
+  t.match(await said('revision', 'restore', '4', '--past-migrations'), /^0:/);
   await serves('v3');
 });

@@ -17,6 +17,7 @@ export interface CommitFlags {
   readonly basedOn?: number;
   readonly strategy?: RolloutStrategy;
   readonly yes?: boolean;
+  readonly pastMigrations?: boolean;
   readonly detach?: boolean;
 }
 
@@ -52,7 +53,7 @@ export function changeSpec(
   flags: CommitFlags,
   editsFor: (services: Services, client: ControllerClient) => Promise<readonly SpecEdit[]>,
 ): Promise<void> {
-  const { reason = defaultReason, strategy } = flags;
+  const { reason = defaultReason, strategy, pastMigrations } = flags;
   return context.withClient(async (client) => {
     const present = await client.call('spec.edit', { edits: [] });
     const { editOf } = present;
@@ -61,7 +62,13 @@ export function changeSpec(
     const { spec, warnings } = await client.call('spec.edit', { edits, ...base });
     for (const warning of context.json ? [] : warnings) context.note(warningText(warning, context.paint));
     if (flags.plan) return showPlan(context, { spec, onNodes: true, ...(editOf && { editOf }) });
-    const input: OperationInput<'spec.apply'> = { spec, reason, ...base, ...(strategy && { strategy }) };
+    const input: OperationInput<'spec.apply'> = {
+      spec,
+      reason,
+      ...base,
+      ...(strategy && { strategy }),
+      ...(pastMigrations && { pastMigrations }),
+    };
     const reviewed = await reviewChange(context, client, input, flags.yes === true);
     const applied = await applyOnce(context, client, reviewed);
     await followApplied(context, client, applied, flags);

@@ -15,7 +15,6 @@ import type { RestoreFlags } from './revision.js';
 
 /** The flags of `shoal undo`. */
 export interface UndoFlags extends RestoreFlags {
-  readonly yes?: boolean;
   readonly to?: number;
 }
 
@@ -27,7 +26,7 @@ export async function undoService(
   flags: UndoFlags,
 ): Promise<void> {
   const { to, basedOn, strategy } = flags;
-  const { revision, changes, secrets, migrations, warnings } = await client.call('release.plan', {
+  const { revision, changes, secrets, migrations, oldSecrets, warnings } = await client.call('release.plan', {
     service,
     ...(to && { revision: to }),
   });
@@ -38,16 +37,17 @@ export async function undoService(
   );
   if (revision !== (to ?? revision)) context.note(warningLines(warnings, context.paint).trimEnd());
   if (!flags.yes) {
-    if (migrations.length > 0) context.note(warningLines(migrations, context.paint).trimEnd());
-    await confirm(`Restore ${service}${migrations.length > 0 ? ' anyway' : ''}?`);
+    const harms = [...migrations, ...oldSecrets];
+    if (harms.length > 0) context.note(warningLines(harms, context.paint).trimEnd());
+    await confirm(`Restore ${service}${harms.length > 0 ? ' anyway' : ''}?`);
   }
-  const pastMigrations = flags.pastMigrations ?? (!flags.yes && migrations.length > 0);
   const reason = flags.reason || `restores ${service} from revision ${revision}`;
   const input = {
     service,
     revision,
     reason,
-    pastMigrations,
+    pastMigrations: flags.pastMigrations ?? (!flags.yes && migrations.length > 0),
+    oldSecrets: flags.oldSecrets ?? (!flags.yes && oldSecrets.length > 0),
     ...(basedOn && { basedOn }),
     ...(strategy && { strategy }),
   };

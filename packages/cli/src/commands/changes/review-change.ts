@@ -56,6 +56,7 @@ export async function reviewChange(
     ).trimEnd(),
   );
   if (!yes) await confirm('Apply anyway?');
+  const goesBack = !yes && losses.some(({ kind }) => kind === 'migration') && { pastMigrations: true };
   // The answer doesn't cover a revision that someone commits meanwhile. The controller checks that for an edit.
-  return { ...change, confirmed: true, ...(!change.editOf && { basedOn: plan.basedOn }) };
+  return { ...change, ...goesBack, confirmed: true, ...(!change.editOf && { basedOn: plan.basedOn }) };
 }

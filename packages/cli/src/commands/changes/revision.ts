@@ -17,6 +17,7 @@ import { localTime, type Palette, printable } from '../../terminal/output/text.j
 import { followApplied } from './applied.js';
 import { commitOnce } from './commit-once.js';
 import { refuseIfFollowingGit } from './followed-git.js';
+import { goBack, pastMigrationsOption, type WayBackFlags } from './way-back.js';
 
 function revisionTable(revisions: readonly RevisionView[]): string {
   return formatTable(revisions, [
@@ -56,11 +57,10 @@ async function diff(
 }
 
 /** How to restore a revision. */
-export interface RestoreFlags {
+export interface RestoreFlags extends WayBackFlags {
   readonly reason?: string;
   readonly basedOn?: number;
   readonly detach?: boolean;
-  readonly pastMigrations?: boolean;
   readonly settings?: boolean;
   readonly pauseGit?: boolean;
   readonly strategy?: RolloutStrategy;
@@ -76,7 +76,7 @@ export async function restoreRevision(
 ): Promise<void> {
   const input = {
     revision,
-    ...(services?.length ? { services, pastMigrations: flags.pastMigrations === true } : {}),
+    ...(services?.length ? { services } : {}),
     ...(services && flags.settings && { settings: true }),
     ...(flags.reason === undefined ? {} : { reason: flags.reason }),
     ...(flags.basedOn === undefined ? {} : { basedOn: flags.basedOn }),
@@ -87,12 +87,14 @@ export async function restoreRevision(
     const { rollout } = parseSpec(spec, `revision ${revision}`);
     context.progress(() => strategyLine(rollout, revision, flags.strategy));
   }
-  const applied = await commitOnce(context, client, {
-    send: () => client.call('spec.restore', input),
-    ...(services
-      ? { partial: { reason: flags.reason || `restores revision ${revision}`, services: [] } }
-      : { specHash: async () => (await client.call('revision.get', { number: revision })).specHash }),
-  });
+  const applied = await goBack(context, flags, (accepted) =>
+    commitOnce(context, client, {
+      send: () => client.call('spec.restore', { ...input, ...accepted }),
+      ...(services
+        ? { partial: { reason: flags.reason || `restores revision ${revision}`, services: [] } }
+        : { specHash: async () => (await client.call('revision.get', { number: revision })).specHash }),
+    }),
+  );
   await followApplied(context, client, applied, flags);
 }
 
@@ -115,7 +117,8 @@ export function withRestoreOptions(command: Command): Command {
     .option('--reason <text>', 'Record why you make this change; the text is stored with the revision')
     .option('--based-on <revision>', 'Fail if another revision was committed after this one', positiveInteger)
     .addOption(strategyOption())
-    .option('--past-migrations', 'Restore a single service even if a task has migrated its data since')
+    .addOption(pastMigrationsOption())
+    .option('--old-secrets', 'Also bring back values of secrets that have been replaced since')
     .option(
       '--pause-git',
       'Restore a single service even though the cluster follows a Git branch. New commits then wait until you run "shoal git resume"',

@@ -18,6 +18,7 @@ import {
   type SpecEdit,
   withCommitOptions,
 } from './change-spec.js';
+import { pastMigrationsOption } from './way-back.js';
 
 interface Flags extends CommitFlags {
   readonly nodes?: readonly string[];
@@ -43,6 +44,7 @@ export function addServiceEditCommands(service: Command): void {
     .command('set')
     .description('Change settings of a service in the spec, and roll them out');
   withSettings(set.argument('<name>', 'The name of the service'))
+    .addOption(pastMigrationsOption())
     .option(
       '--unset <parameter>',
       'Remove this parameter from the spec, so that its default applies; can be repeated',

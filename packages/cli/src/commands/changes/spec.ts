@@ -14,6 +14,7 @@ import { rolloutTimeoutOption } from '../fleet/follow-rollout.js';
 import { followApplied } from './applied.js';
 import { applyOnce } from './commit-once.js';
 import { reviewChange } from './review-change.js';
+import { pastMigrationsOption } from './way-back.js';
 
 /** Time limit for a dry run, which waits for all nodes, in ms. */
 const dryRunTimeoutMs = 180_000;
@@ -82,6 +83,7 @@ export interface ApplyFlags {
   readonly basedOn?: number;
   readonly yes?: boolean;
   readonly allowReverts?: boolean;
+  readonly pastMigrations?: boolean;
   readonly detach?: boolean;
   readonly wait?: boolean;
   readonly accept?: readonly string[];
@@ -114,6 +116,7 @@ export function applySpec(
     ...(flags.reason === undefined ? {} : { reason: flags.reason }),
     ...(flags.basedOn === undefined ? {} : { basedOn: flags.basedOn }),
     ...(flags.allowReverts && { allowReverts: true }),
+    ...(flags.pastMigrations && { pastMigrations: true }),
     ...(flags.strategy === undefined ? {} : { strategy: flags.strategy }),
     ...(flags.accept === undefined ? {} : { accept: flags.accept }),
   };
@@ -160,6 +163,7 @@ export function withApplyOptions(command: Command): Command {
       '--allow-reverts',
       "Don't ask if the change reverts other people's changes; removing services still needs --yes",
     )
+    .addOption(pastMigrationsOption())
     .addOption(strategyOption())
     .option(
       '--accept <path>',

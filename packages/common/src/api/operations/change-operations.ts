@@ -7,7 +7,15 @@ import type {
   RevisionDiff,
   RevisionView,
 } from '../views/revision-views.js';
-import type { CommitOptions, ListLimit, Name, NodeNames, RevisionNumber } from './inputs.js';
+import type {
+  CommitOptions,
+  ListLimit,
+  MigrationOptions,
+  Name,
+  NodeNames,
+  RevisionNumber,
+  WayBackOptions,
+} from './inputs.js';
 
 /** @maxLength 500 @pattern ^/[!-~]*$ */
 type UrlPath = string;
@@ -108,7 +116,8 @@ export interface ChangeOperations {
   'spec.preview': { input: SpecInput; output: Plan };
   'spec.apply': {
     input: SpecInput &
-      CommitOptions & {
+      CommitOptions &
+      MigrationOptions & {
         /** Apply it even if it removes running services or reverts changes of others. */
         confirmed?: boolean;
         /** Apply it even if it reverts changes of others. Removing services still needs `confirmed`. */
@@ -122,15 +131,14 @@ export interface ChangeOperations {
    * The blueprints and images of that revision are restored too. Default of `reason`: that the revision was restored.
    */
   'spec.restore': {
-    input: CommitOptions & {
-      revision: RevisionNumber;
-      /** Only these services. One that the revision lacks is removed. Default: the whole spec. @minItems 1 @maxItems 1000 */
-      services?: readonly Name[];
-      /** Restore `network`, `offSite` and `hostsFile`, and leave the services alone that `services` doesn't name. */
-      settings?: boolean;
-      /** With `services`: as for `release.restore`. */
-      pastMigrations?: boolean;
-    };
+    input: CommitOptions &
+      WayBackOptions & {
+        revision: RevisionNumber;
+        /** Only these services. One that the revision lacks is removed. Default: the whole spec. @minItems 1 @maxItems 1000 */
+        services?: readonly Name[];
+        /** Restore `network`, `offSite` and `hostsFile`, and leave the services alone that `services` doesn't name. */
+        settings?: boolean;
+      };
     output: ApplyResult;
   };
   /**

@@ -34,3 +34,15 @@ export type CommitOptions = {
   /** Use this strategy instead of the one in the spec. The spec stays as it is. */
   strategy?: RolloutStrategy;
 };
+
+/** What a change accepts when it returns to an earlier release. `confirmed` doesn't cover it. */
+export type MigrationOptions = {
+  /** Start an earlier release even if a task has migrated the service's data since. */
+  pastMigrations?: boolean;
+};
+
+/** What an undo or a restore accepts. */
+export type WayBackOptions = MigrationOptions & {
+  /** Bring back values of secrets that have been replaced since. */
+  oldSecrets?: boolean;
+};

@@ -2,7 +2,7 @@ import type { Integer } from '../../base/numbers.js';
 import type { ReleaseList, RestorePlan } from '../views/release-views.js';
 import type { ApplyResult, Plan } from '../views/revision-views.js';
 import type { BlueprintUpdates } from '../views/upgrade-views.js';
-import type { CommitOptions, Name, RevisionNumber } from './inputs.js';
+import type { CommitOptions, MigrationOptions, Name, RevisionNumber, WayBackOptions } from './inputs.js';
 
 type OfService = {
   /** @pattern ^[a-z][a-z0-9-]{0,62}$ */
@@ -32,7 +32,8 @@ export interface ReleaseOperations {
   };
   'release.deploy': {
     input: OfService &
-      CommitOptions & {
+      CommitOptions &
+      MigrationOptions & {
         /** The reference from `upload.add`. Without it, the service gets the image that its tag names now. @maxLength 200 */
         upload?: string;
       };
@@ -42,11 +43,7 @@ export interface ReleaseOperations {
   'release.plan': { input: RestoreTarget; output: RestorePlan };
   /** Secrets and blueprints that other services use too keep their current version. */
   'release.restore': {
-    input: RestoreTarget &
-      CommitOptions & {
-        /** Restore it even if a task has migrated the service's data since. */
-        pastMigrations?: boolean;
-      };
+    input: RestoreTarget & CommitOptions & WayBackOptions;
     output: ApplyResult;
   };
   'release.list-updates': { input: SomeServices; output: BlueprintUpdates };

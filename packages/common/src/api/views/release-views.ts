@@ -42,5 +42,7 @@ export interface RestorePlan {
   readonly secrets: readonly SecretChange[];
   /** A sentence for each task that has migrated data since. If there is one, the restore needs `pastMigrations`. */
   readonly migrations: readonly string[];
+  /** A sentence for each secret whose replaced value would return. If there is one, the restore needs `oldSecrets`. */
+  readonly oldSecrets: readonly string[];
   readonly warnings: readonly string[];
 }

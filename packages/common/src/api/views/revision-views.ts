@@ -277,10 +277,13 @@ export interface PlanGate {
 
 /** Something that a change takes away, and that its author should confirm. */
 export interface Loss {
-  /** `removal`: a service stops on nodes. `revert`: a change by someone else is undone. `lockout`: a port closes that has clients. */
-  readonly kind: 'removal' | 'revert' | 'lockout';
+  /**
+   * `removal`: a service stops on nodes. `revert`: a change by someone else is undone. `lockout`: a port closes that has clients.
+   * `migration`: an earlier release starts on migrated data. `old-secret`: a replaced value returns.
+   */
+  readonly kind: 'removal' | 'revert' | 'lockout' | 'migration' | 'old-secret';
   readonly text: string;
-  /** Of a removal or a lockout. */
+  /** Of a removal, a lockout or a migration. */
   readonly service?: string;
 }
 

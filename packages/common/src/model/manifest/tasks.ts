@@ -38,8 +38,8 @@ export function compileTasks(
   });
 }
 
-/** Nodes may have different downloads of one version, such as for their processors. */
-function serviceVersion(
+/** What identifies a release. Nodes may have different downloads of one, such as for their processors. */
+export function serviceVersion(
   service: ServiceSpec,
   blueprint: Blueprint,
   images: PinnedImages | undefined,

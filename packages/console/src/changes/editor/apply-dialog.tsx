@@ -52,6 +52,7 @@ export function ApplyDialog({ value, plan, onClose }: ApplyDialogProps): JSX.Ele
         reason,
         basedOn: value.base,
         confirmed: isConfirmed,
+        ...(isConfirmed && plan.losses?.some(({ kind }) => kind === 'migration') && { pastMigrations: true }),
       };
       const input = strategyOverride === undefined ? change : { ...change, strategy: strategyOverride };
       const { revision, changed } = await call('spec.apply', input);
@@ -76,7 +77,14 @@ export function ApplyDialog({ value, plan, onClose }: ApplyDialogProps): JSX.Ele
           {failureSentence(plan.rollout)}
         </p>
         {removals.length > 0 && (
-          <Notice tone="warn" title="This change stops services">
+          <Notice
+            tone="warn"
+            title={
+              plan.losses?.some(({ kind }) => kind === 'removal')
+                ? 'This change stops services'
+                : 'This change can break services'
+            }
+          >
             {removals.map((text) => (
               <p key={text}>{text}</p>
             ))}

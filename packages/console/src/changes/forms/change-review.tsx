@@ -107,6 +107,7 @@ function Planned({
         reason,
         ...editBase(edited),
         confirmed,
+        ...(confirmed && plan.losses?.some(({ kind }) => kind === 'migration') && { pastMigrations: true }),
         newSecrets,
         ...(accept && { accept }),
       });

@@ -44,7 +44,8 @@ function UploadDialog({ service, onClose }: DialogProps): JSX.Element {
   const commit =
     upload === undefined
       ? undefined
-      : (reason: string) => call('release.deploy', { service, upload, reason });
+      : (reason: string, pastMigrations: boolean) =>
+          call('release.deploy', { service, upload, reason, pastMigrations });
   return (
     <ReleaseDialog title={`Deploy ${service}`} action="Deploy" commit={commit} onClose={onClose}>
       <UploadField
@@ -62,15 +63,15 @@ function UploadDialog({ service, onClose }: DialogProps): JSX.Element {
 function ImageDialog({ service, settings, onClose }: DialogProps): JSX.Element {
   const written = String(settings.written.params?.['image'] ?? '');
   const [image, setImage] = useState(written);
-  const commit = async (reason: string): Promise<ApplyResult> => {
+  const commit = async (reason: string, pastMigrations: boolean): Promise<ApplyResult> => {
     const value = image.trim();
     const why = reason || `deploys ${value}`.slice(0, 200);
     // Its tag may have moved, but an edit that changes no text is about no service.
-    if (value === written) return call('release.deploy', { service, reason: why });
+    if (value === written) return call('release.deploy', { service, reason: why, pastMigrations });
     const edited = await call('spec.edit', {
       edits: [{ op: 'set', path: ['services', service, 'params', 'image'], value }],
     });
-    return call('spec.apply', { spec: edited.spec, ...editBase(edited), reason: why });
+    return call('spec.apply', { spec: edited.spec, ...editBase(edited), reason: why, pastMigrations });
   };
   return (
     <ReleaseDialog title={`Deploy ${service}`} action="Deploy" commit={commit} onClose={onClose}>

@@ -1,7 +1,6 @@
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import { call } from '../../data/api/operations.js';
-import { withFullStop } from '../../data/lib/format.js';
 import { useQuery } from '../../data/lib/use-query.js';
 import { may } from '../../data/state/roles.js';
 import { useRights } from '../../data/state/session.js';
@@ -51,10 +50,14 @@ function RollBackDialog({
   onClose,
 }: RollBackProps & { onClose: () => void }): JSX.Element {
   const plan = useQuery((signal) => call('release.plan', { service, revision }, signal), []);
-  const [pastMigrations, setPastMigrations] = useState(false);
-  const isReady = plan.data !== undefined && (plan.data.migrations.length === 0 || pastMigrations);
-  const commit = (reason: string) =>
-    call('release.restore', { service, revision, pastMigrations, ...(reason !== '' && { reason }) });
+  const [isAccepted, setAccepted] = useState(false);
+  const harms = plan.data ? [...plan.data.migrations, ...plan.data.oldSecrets] : [];
+  const isReady = plan.data !== undefined && (harms.length === 0 || isAccepted);
+  const commit = (reason: string, isAcceptedLater: boolean) => {
+    const goesBack = isAccepted || isAcceptedLater;
+    const accepted = { pastMigrations: goesBack, oldSecrets: goesBack };
+    return call('release.restore', { service, revision, ...accepted, ...(reason !== '' && { reason }) });
+  };
   return (
     <ReleaseDialog
       title={`Roll ${service} back to revision ${revision}?`}
@@ -71,14 +74,21 @@ function RollBackDialog({
             {secrets.length > 0 && (
               <p>These secrets change too: {secrets.map(({ name }) => name).join(', ')}.</p>
             )}
-            {migrations.length > 0 && (
+            {harms.length > 0 && (
               <>
-                <Notice tone="warn" title="The old release may not work with today’s data.">
-                  {migrations.map((text) => (
-                    <p key={text}>{withFullStop(text)}</p>
+                <Notice
+                  tone="warn"
+                  title={
+                    migrations.length > 0
+                      ? 'The old release may not work with today’s data.'
+                      : 'A replaced secret would return.'
+                  }
+                >
+                  {harms.map((text) => (
+                    <p key={text}>{text}</p>
                   ))}
                 </Notice>
-                <Checkbox checked={pastMigrations} onChange={setPastMigrations}>
+                <Checkbox checked={isAccepted} onChange={setAccepted}>
                   Roll back anyway
                 </Checkbox>
               </>

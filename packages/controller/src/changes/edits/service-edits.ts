@@ -10,14 +10,12 @@ import {
 } from '@shoal/common';
 import type { Nodes } from '../../fleet/nodes/nodes.js';
 import type { Rollouts } from '../../fleet/rollout/rollouts.js';
-import type { TaskRuns } from '../../fleet/tasks/task-runs.js';
 import type { Manifests, RevisionContent } from '../../records/manifests/manifests.js';
 import type { ServiceRevisions } from '../../records/manifests/mixed-manifests.js';
 import type { Revisions } from '../../records/manifests/revisions.js';
 import { noContent } from '../scopes/spec-effect.js';
 import { leftRelease } from './left-release.js';
 import { mergeEdit } from './merge-edit.js';
-import { passedMigrations } from './passed-migrations.js';
 import { type RestoredSpec, restoreEdits, restoreServices, type Snapshot } from './restore-services.js';
 import { type Subset, withExtenders } from './subset.js';
 import { asItRan, type UnprovedDeps } from './unproved-changes.js';
@@ -26,7 +24,6 @@ export interface ServiceEditsDeps extends UnprovedDeps {
   readonly revisions: Pick<Revisions, 'record'>;
   readonly manifests: Pick<Manifests, 'content'>;
   readonly rollouts: Pick<Rollouts, 'versions' | 'changes'>;
-  readonly taskRuns: Pick<TaskRuns, 'all'>;
   readonly nodes: Pick<Nodes, 'places'>;
 }
 
@@ -172,24 +169,16 @@ export class ServiceEdits {
     return restoreServices(current, sources, idle);
   }
 
-  /** What a restore from `revision` replaces, including failed releases, and the migrations that it passes. */
-  async lastRelease(
-    { content: target, subset }: RestoredSpec,
-    revision: number,
-  ): Promise<{ current: RevisionContent; migrations: string[] }> {
-    const { rollouts, revisions, taskRuns } = this.#deps;
-    const failed = subset.services.flatMap((name) => {
+  /** What a change of these services replaces: the base, with their failed releases that are left or have migrated data. */
+  async lastReleases(services: readonly string[]): Promise<RevisionContent> {
+    const { rollouts } = this.#deps;
+    const failed = services.flatMap((name) => {
       const last = rollouts.versions.rolloutOf(name);
       const left =
         last?.status !== 'succeeded' && last?.migrated?.length ? last : leftRelease(rollouts, name);
       return left ? [[name, left.revision]] : [];
     });
-    const current =
-      failed.length === 0 ? subset.base : (await this.restored(Object.fromEntries(failed))).content;
-    const since = (await revisions.record(revision)).createdAt;
-    const migrations = subset.services
-      .filter((name) => Object.hasOwn(target.spec.services, name))
-      .flatMap((name) => passedMigrations(name, { current, target, since }, taskRuns.all()));
-    return { current, migrations };
+    return (await (failed.length === 0 ? this.snapshot() : this.restored(Object.fromEntries(failed))))
+      .content;
   }
 }

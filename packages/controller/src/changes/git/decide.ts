@@ -18,8 +18,8 @@ export interface Candidate {
 export interface Removal {
   readonly service: string;
   readonly hasData: boolean;
-  /** It stays, but loses clients, whom this sentence names. */
-  readonly lockout?: string;
+  /** It stays, but loses clients or returns to a release from before a migration, as this sentence says. */
+  readonly harm?: string;
 }
 
 /** All that the decision depends on. */
@@ -116,13 +116,13 @@ function approvals(
       : last.changed;
   // At first, a wrong folder or environment could remove everything.
   const names = removals
-    .filter(({ hasData, lockout }) => lockout === undefined && (hasData || progress.base === null))
+    .filter(({ hasData, harm }) => harm === undefined && (hasData || progress.base === null))
     .filter(({ service }) => approved[service] !== (content.services[service] ?? ''))
     .map(({ service, hasData }) => (hasData ? `${service} (has data)` : service));
   const who = progress.base === null ? 'This first commit' : 'It';
   const texts = [
     ...(names.length > 0 ? [`${who} removes services from nodes: ${listed(names, 10)}`] : []),
-    ...removals.flatMap(({ lockout }) => lockout?.replace(/\.$/, '') ?? []),
+    ...removals.flatMap(({ harm }) => harm?.replace(/\.$/, '') ?? []),
   ];
   if (texts.length > 0)
     found.unshift({ reason: 'removal', text: [forcePush?.text ?? [], texts].flat().join('. ') });

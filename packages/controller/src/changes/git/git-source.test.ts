@@ -20,6 +20,8 @@ import {
 } from '../../controller.test.support.js';
 import { startControllers } from '../../controllers.test.support.js';
 import { rolloutWrites } from '../../fleet/rollout/stored.js';
+import { tasksIn } from '../../fleet/tasks/rollout-tasks.js';
+import { begunRun } from '../../fleet/tasks/run-record.js';
 import { createAuditLog } from '../../records/audit/audit.js';
 import { Follower } from './follower.js';
 import { call, createWork, following, serveHttps, serveSsh, settled, type Work } from './git.test.support.js';
@@ -200,6 +202,41 @@ t.test('a broken commit is named by file and line, and a good one follows', { sk
   t.match(await auditOf(controller), /git\.hold/);
   work.commit('Good', { 'deploy/services/api.yaml': `services:\n${api('two')}` });
   t.match(await settled(controller), { waiting: null, notices: [], running: { revision: 2 } });
+});
+
+t.test('a revert to the release before a migration waits for a person', { skip }, async (t) => {
+  const release = (digit: string) => {
+    const params = {
+      command: ['./shop'],
+      url: `https://example.org/${digit}.tar.gz`,
+      sha256: digit.repeat(64),
+    };
+    const tasks = { migrate: { command: ['./migrate'], beforeRollout: true } };
+    return spec('one', `  shop: ${JSON.stringify({ blueprint: 'app', nodes: 'all', params, tasks })}\n`);
+  };
+  const { controller, work } = await following(t, release('a'));
+  const { manifests, taskRuns } = controller.parts;
+  work.commit('Release', release('b'));
+  await settled(controller);
+  for (const revision of [1, 2]) {
+    const version = tasksIn(await manifests.content(revision))[0]?.version ?? '';
+    const run = {
+      id: `${revision}`,
+      service: 'shop',
+      task: 'migrate',
+      node: 'n1',
+      trigger: 'rollout',
+      version,
+    } as const;
+    await taskRuns.put({ ...begunRun(run, 1000, Date.now() + revision), result: 'succeeded' });
+  }
+  const revert = work.commit('Revert', release('a'));
+  t.match(await settled(controller), {
+    waiting: { text: /has migrated the data of shop/ },
+    running: { revision: 2 },
+  });
+  await call(controller, 'git.approve', { commit: revert });
+  t.equal((await settled(controller)).running?.revision, 3);
 });
 
 t.test('removing a service with data, and a force push, wait for a person', { skip }, async (t) => {

@@ -12,14 +12,18 @@ export interface RemovalSources {
   readonly nodes: Pick<Nodes, 'places'>;
 }
 
-/** The services that a plan takes from nodes, or replaces with another blueprint under the same name, or closes to their clients. */
+/** The services that a plan takes from nodes, or replaces with another blueprint under the same name, or harms: see `Removal`. */
 export async function removalsOf(
   plan: Plan,
   { manifests, rollouts, nodes }: RemovalSources,
 ): Promise<Removal[]> {
   const nameOf = (blueprint: string) => blueprint.split('@')[0];
   const replaced = plan.blueprints.filter(({ before, after }) => nameOf(before) !== nameOf(after));
-  const { lockout = [], removal = [] } = Object.groupBy(plan.losses ?? [], ({ kind }) => kind);
+  const {
+    lockout = [],
+    migration = [],
+    removal = [],
+  } = Object.groupBy(plan.losses ?? [], ({ kind }) => kind);
   const names = new Set([...removal, ...replaced].flatMap(({ service }) => service ?? []));
   const withData = new Set<string>();
   const revisions = [rollouts.versions.latest, ...[...names].map((name) => rollouts.versions.goodOf(name))];
@@ -38,6 +42,6 @@ export async function removalsOf(
   }
   return [
     ...[...names].map((service) => ({ service, hasData: withData.has(service) })),
-    ...lockout.map(({ service = '', text }) => ({ service, hasData: false, lockout: text })),
+    ...[...lockout, ...migration].map(({ service = '', text }) => ({ service, hasData: false, harm: text })),
   ];
 }

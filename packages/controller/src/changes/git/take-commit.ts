@@ -220,6 +220,7 @@ async function planAndApply(
       // A change by hand that arrives meanwhile wins.
       basedOn: progress.seen,
       confirmed: true,
+      pastMigrations: plan.losses?.some(({ kind }) => kind === 'migration') ?? false,
       together(number, services) {
         // Secrets, blueprints and images can change a service whose text is the same.
         const busy = revisionInTheWay(facts.seen, services);

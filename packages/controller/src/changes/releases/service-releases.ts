@@ -1,5 +1,6 @@
 import {
   type ApplyResult,
+  type Loss,
   meantOrKnown,
   type OperationInput,
   type ReleaseList,
@@ -17,10 +18,10 @@ import { diffSpecs } from '../../records/manifests/diff-specs.js';
 import { asWritten, type Manifests, type RevisionContent } from '../../records/manifests/manifests.js';
 import { blueprintChanges } from '../blueprint-changes.js';
 import { leftRelease } from '../edits/left-release.js';
-import { refuseMigrations } from '../edits/passed-migrations.js';
 import type { ServiceEdits } from '../edits/service-edits.js';
 import type { Scopes } from '../scopes/scopes.js';
 import type { SpecChanges } from '../spec-changes.js';
+import type { WayBack } from '../way-back/way-back.js';
 import { ReleaseHistory, type ReleaseHistoryDeps, resultOf } from './release-history.js';
 
 export interface ServiceReleasesDeps extends ReleaseHistoryDeps {
@@ -28,6 +29,7 @@ export interface ServiceReleasesDeps extends ReleaseHistoryDeps {
   readonly manifests: Pick<Manifests, 'content'>;
   readonly serviceEdits: ServiceEdits;
   readonly specChanges: Pick<SpecChanges, 'apply' | 'checkRestore' | 'commitRestore'>;
+  readonly wayBack: Pick<WayBack, 'losses'>;
   readonly scopes: Pick<Scopes, 'reach'>;
   readonly queue: SerialQueue;
 }
@@ -99,22 +101,26 @@ export class ServiceReleases {
 
   /** @throws ShoalError `undo-impossible`, `not_found`; like `SpecChanges.checkRestore` */
   async plan(input: OperationInput<'release.plan'>, actor: Actor): Promise<RestorePlan> {
-    return (await this.#prepare(input.service, await this.#target(input, actor), actor)).plan;
+    const { serviceEdits, wayBack } = this.#deps;
+    const { restored, source } = await this.#prepare(input.service, await this.#target(input, actor), actor);
+    const { content, subset, warnings } = restored;
+    const losses = await wayBack.losses(content, subset.services, source);
+    const textsOf = (kind: Loss['kind']) => losses.flatMap((loss) => (loss.kind === kind ? loss.text : []));
+    const changes = differences(await serviceEdits.lastReleases(subset.services), content);
+    const [migrations, oldSecrets] = [textsOf('migration'), textsOf('old-secret')];
+    return { revision: source, ...changes, migrations, oldSecrets, warnings };
   }
 
-  /** @throws ShoalError like `plan`; `release-migrated` */
+  /** @throws ShoalError like `plan`; like `WayBack.check` */
   async restore(input: OperationInput<'release.restore'>, actor: Actor): Promise<ApplyResult> {
-    const { service, revision: _, pastMigrations, ...options } = input;
+    const { service, revision: _, pastMigrations = false, oldSecrets = false, ...options } = input;
     const revision = await this.#target(input, actor);
     return this.#deps.queue.run(async () => {
-      const { plan, restored } = await this.#prepare(service, revision, actor);
-      if (!pastMigrations) refuseMigrations(plan.migrations);
+      const { restored, source } = await this.#prepare(service, revision, actor);
       const reason = options.reason || `restores ${service} from revision ${revision}`;
-      const audited = {
-        operation: 'release.restore',
-        input: { service, restored: revision, pastMigrations },
-      };
-      return this.#deps.specChanges.commitRestore(restored, { ...options, reason, audited }, actor);
+      const audited = { operation: 'release.restore', input: { service, restored: revision } };
+      const wayBack = { pastMigrations, oldSecrets, restores: source };
+      return this.#deps.specChanges.commitRestore(restored, { ...options, reason, audited, wayBack }, actor);
     });
   }
 
@@ -126,10 +132,7 @@ export class ServiceReleases {
       });
     const { sources, ...found } = await serviceEdits.restoredAt(revision, [service]);
     const source = sources[service] ?? revision;
-    const restored = await specChanges.checkRestore(found, source, actor);
-    const { current, migrations } = await serviceEdits.lastRelease(restored, source);
-    const { content, warnings } = restored;
-    return { restored, plan: { revision: source, ...differences(current, content), migrations, warnings } };
+    return { restored: await specChanges.checkRestore(found, source, actor), source };
   }
 
   async #target({ service, revision }: OperationInput<'release.plan'>, actor: Actor): Promise<number> {

@@ -469,7 +469,14 @@ export function createFakeParts(store: Store = new MemoryStore()): FakeParts {
     serviceReleases: {
       list: async () => ({ releases: [] }),
       deploy: async () => ({ revision: 2, changed: true }),
-      plan: async () => ({ revision: 1, changes: [], secrets: [], migrations: [], warnings: [] }),
+      plan: async () => ({
+        revision: 1,
+        changes: [],
+        secrets: [],
+        migrations: [],
+        oldSecrets: [],
+        warnings: [],
+      }),
       restore: async () => ({ revision: 2, changed: true }),
     },
     uploads: {

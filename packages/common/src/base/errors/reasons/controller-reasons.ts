@@ -358,6 +358,8 @@ export const controllerReasons = {
   'undo-impossible': 'failed_precondition',
   /** The change would start an old version of a service on data that a task has migrated since. */
   'release-migrated': 'conflict',
+  /** An undo or a restore would bring back a value of a secret that has been replaced since. */
+  'secret-replaced': 'conflict',
   /** The change adds a link that needs the [tunnel](docs/guides/encryption.md), which is still starting. Try again. */
   'encryption-pending': 'unavailable',
   /** The change adds a link that needs the [tunnel](docs/guides/encryption.md#if-the-trial-fails), which can't start. */

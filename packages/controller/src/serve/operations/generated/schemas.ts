@@ -3229,12 +3229,12 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
     properties: {
       kind: {
         type: 'string',
-        enum: ['removal', 'revert', 'lockout'],
+        enum: ['removal', 'revert', 'lockout', 'migration', 'old-secret'],
         description:
-          '`removal`: a service stops on nodes. `revert`: a change by someone else is undone. `lockout`: a port closes that has clients.',
+          '`removal`: a service stops on nodes. `revert`: a change by someone else is undone. `lockout`: a port closes that has clients. `migration`: an earlier release starts on migrated data. `old-secret`: a replaced value returns.',
       },
       text: { type: 'string' },
-      service: { type: 'string', description: 'Of a removal or a lockout.' },
+      service: { type: 'string', description: 'Of a removal, a lockout or a migration.' },
     },
     required: ['kind', 'text'],
     additionalProperties: false,
@@ -5560,9 +5560,15 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
         description:
           'A sentence for each task that has migrated data since. If there is one, the restore needs `pastMigrations`.',
       },
+      oldSecrets: {
+        type: 'array',
+        items: { type: 'string' },
+        description:
+          'A sentence for each secret whose replaced value would return. If there is one, the restore needs `oldSecrets`.',
+      },
       warnings: { type: 'array', items: { type: 'string' } },
     },
-    required: ['revision', 'changes', 'secrets', 'migrations', 'warnings'],
+    required: ['revision', 'changes', 'secrets', 'migrations', 'oldSecrets', 'warnings'],
     additionalProperties: false,
   },
   BlueprintUpdates: {
@@ -8124,6 +8130,10 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
           enum: ['one-by-one', 'batches', 'canary', 'all-at-once'],
           description: 'Use this strategy instead of the one in the spec. The spec stays as it is.',
         },
+        pastMigrations: {
+          type: 'boolean',
+          description: "Start an earlier release even if a task has migrated the service's data since.",
+        },
         confirmed: {
           type: 'boolean',
           description: 'Apply it even if it removes running services or reverts changes of others.',
@@ -8169,6 +8179,14 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
           enum: ['one-by-one', 'batches', 'canary', 'all-at-once'],
           description: 'Use this strategy instead of the one in the spec. The spec stays as it is.',
         },
+        pastMigrations: {
+          type: 'boolean',
+          description: "Start an earlier release even if a task has migrated the service's data since.",
+        },
+        oldSecrets: {
+          type: 'boolean',
+          description: 'Bring back values of secrets that have been replaced since.',
+        },
         revision: { type: 'integer', minimum: 1 },
         services: {
           type: 'array',
@@ -8183,7 +8201,6 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
           description:
             "Restore `network`, `offSite` and `hostsFile`, and leave the services alone that `services` doesn't name.",
         },
-        pastMigrations: { type: 'boolean', description: 'With `services`: as for `release.restore`.' },
       },
       required: ['revision'],
       additionalProperties: false,
@@ -10276,6 +10293,10 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
           enum: ['one-by-one', 'batches', 'canary', 'all-at-once'],
           description: 'Use this strategy instead of the one in the spec. The spec stays as it is.',
         },
+        pastMigrations: {
+          type: 'boolean',
+          description: "Start an earlier release even if a task has migrated the service's data since.",
+        },
         upload: {
           type: 'string',
           description:
@@ -10337,7 +10358,11 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
         },
         pastMigrations: {
           type: 'boolean',
-          description: "Restore it even if a task has migrated the service's data since.",
+          description: "Start an earlier release even if a task has migrated the service's data since.",
+        },
+        oldSecrets: {
+          type: 'boolean',
+          description: 'Bring back values of secrets that have been replaced since.',
         },
       },
       required: ['service'],
