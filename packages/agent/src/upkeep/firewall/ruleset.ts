@@ -206,7 +206,8 @@ function bridgeChains(guards: readonly Guard[], containers: readonly Identity[])
   return {
     closed,
     opening: containers.flatMap((from) => frames('saddr', from)).map((match) => `${match} goto closed`),
-    forward: ['type filter hook forward priority 0; policy accept;', `${isOpening} goto opening`],
+    // Before `br_netfilter`, which skips the chains at its own priority, 0.
+    forward: ['type filter hook forward priority -200; policy accept;', `${isOpening} goto opening`],
   };
 }
 
