@@ -6,7 +6,7 @@ import { needs } from '@shoal/common/testing/needs';
 import { ownNetwork } from '@shoal/common/testing/own-network';
 import { test } from 'tap';
 import { parse } from 'yaml';
-import { shoal, startDemo, temporaryDirectory } from '../demo.js';
+import { shoal, shoalOnTerminal, startDemo, temporaryDirectory } from '../demo.js';
 import { launchBrowser, openPage } from './browser.js';
 import { checkLooks } from './looks.js';
 import { madeUpCluster } from './made-up-cluster.js';
@@ -170,6 +170,28 @@ test("an owner releases her services while another team's canary waits", {
     const { shop, box, blog } = parse(await run('revision show')).services;
     t.same([shop.params.workerProcesses, box.params.port, blog.params.body], ['1', 8106, 'new']);
   });
+
+  await t.test(
+    "an undo asks before a secret's old value returns, in the console and on a terminal",
+    async (t) => {
+      await writeFile(join(cwd, 'key'), 'a replacement');
+      await run('secret set box-key --file key');
+      await run('service set box port=8107');
+      const refused = await shoal(cwd, 'undo', 'box', '--yes');
+      t.match(refused, { code: 5, stderr: /secret box-key that has been replaced.*--old-secrets/s });
+      const asked = await shoalOnTerminal(cwd, 'n\n', 'revision', 'restore', '10', '--service', 'box');
+      t.match(asked.stdout, /secret box-key that has been replaced.*Go back anyway\?.*Cancelled/s);
+      await page.goto(`${url}/revisions`);
+      await button(page, 'Undo revision 11').click();
+      await dialog.getByRole('button', { name: 'Undo', exact: true }).click();
+      await dialog.getByText('secret box-key that has been replaced').waitFor();
+      await checkLooks(t, page, 'release-old-secret');
+      await dialog.getByLabel('Roll back anyway').check();
+      await confirm('Undo', 12);
+      await run('revision restore 11 --service box');
+      t.equal((await shoalOnTerminal(cwd, 'y\n', 'revision', 'restore', '10', '--service', 'box')).code, 0);
+    },
+  );
   t.same(problems, []);
 });
 
@@ -200,7 +222,7 @@ test('a long history has pages, a migration is confirmed, and a queue is shown',
   } as unknown as RolloutView;
   const notice = { text: 'Queued behind revision 8', actions: [] } as unknown as Notice;
   const queued = { ...running, revision: 9, services: ['auth'], queued: { behind: [8] }, notice };
-  const migrations = ['The task migrate has run since'];
+  const migrations = ['The task migrate has run since.'];
   const { page } = await visit(
     t,
     {
