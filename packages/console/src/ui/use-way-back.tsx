@@ -16,8 +16,11 @@ export function useWayBack(): WayBack {
   return {
     send: (change) =>
       change(isAccepted === true).catch((thrown: unknown) => {
-        if (isWayBackRefusal(ApiError.from(thrown))) setAccepted(false);
-        throw thrown;
+        const error = ApiError.from(thrown);
+        if (!isWayBackRefusal(error) || isAccepted) throw error;
+        setAccepted(false);
+        // The controller's hint names the command's flags.
+        throw new ApiError({ code: error.code, message: error.message, hint: 'Nothing was changed.' });
       }),
     checkbox:
       isAccepted === undefined ? null : (
