@@ -63,8 +63,8 @@ t.test("the tunnel works behind firewalld's reverse path filter", slow, async (t
   t.match(rules.stdout, /fib saddr .* drop/);
   const front = { blueprint: 'nginx-lb', nodes: ['node2'], params: { service: 'page' } };
   const spec = { cluster: 'shoal', network: { encryption: 'wireguard' }, services: { page, front } };
-  const { stdout, stderr } = await cluster.apply(JSON.stringify(spec), 'tunnel');
-  t.match(stdout + stderr, 'Traffic between nodes is encrypted.');
+  await cluster.apply(JSON.stringify(spec), 'tunnel');
+  t.match((await cluster.shoal(['network'])).stdout, 'Traffic between nodes is encrypted.');
   t.match(await curl('http://node2/'), 'page');
   const gossip = await lab
     .host('node2')

@@ -39,7 +39,7 @@ await controller.copyIn(shopFile, '/root/shop/shop.py');
 const upload = /\S+@sha256:\w+/.exec(
   (await cluster.shoal(['upload', 'add', 'shop', '/root/shop'])).stdout,
 )?.[0];
-const spec = (network = '{}', closed = ''): string => `cluster: shoal
+const spec = (network: string): string => `cluster: shoal
 network: ${network}
 rollout: { strategy: all-at-once, watch: 0s, gate: { observe: 0s } }
 create:
@@ -49,12 +49,10 @@ services:
   db:
     blueprint: postgresql
     nodes: [${names}]
-    ${closed}
     params: { certificate: { certificate: db }, databases: { shop: { password: { secret: db-password } } } }
   shop:
     blueprint: app
     nodes: all
-    reachableFrom: balancers
     params:
       upload: ${upload}
       command: [python3, shop.py]
@@ -66,14 +64,13 @@ services:
     nodes: all
     params: { service: shop, tlsCertificate: { certificate: shop } }
 `;
-const closed = 'publicPorts: []';
 const apply = async (network: string): Promise<string> => {
-  const { stdout, stderr } = await cluster.apply(spec(network, closed), 'network', { timeoutMs: 600_000 });
+  const { stdout, stderr } = await cluster.apply(spec(network), 'network', { timeoutMs: 600_000 });
   return stdout + stderr;
 };
 /** For a change of the encryption that the test interferes with. */
 const begin = async (network: string): Promise<string> => {
-  await controller.write('/root/network.yaml', spec(network, closed));
+  await controller.write('/root/network.yaml', spec(network));
   const { stdout, stderr } = await cluster.shoal(['apply', '--detach', '/root/network.yaml']);
   const hasEnded = async () => (await cluster.ask<RolloutView>('rollout', 'show')).status === 'succeeded';
   await lab.waitFor(hasEnded, { what: 'the rollout', ...patient });
@@ -115,16 +112,14 @@ t.test('a spec without a setting is encrypted from the start', step, async (t) =
   t.match(await view(), { isEncrypted: true, encryption: 'wireguard' });
 });
 
-t.test('the plan and the doctor name plain traffic and open ports', step, async (t) => {
+t.test('the plan and the doctor name plain traffic, and ports stay closed', step, async (t) => {
   await controller.write('/root/open.yaml', spec('{ encryption: none }'));
   const { stdout, stderr } = await cluster.shoal(['plan', '/root/open.yaml']);
   t.match(stdout + stderr, 'Traffic from lb to shop crosses between sites or public addresses as plain text');
-  t.match(stdout + stderr, 'Strangers can connect to ports 2479, 2480, 5432, 8008, 8009 of db');
   await apply('{ encryption: none }');
   await askNode(cluster, west, 'https://shop.example/create');
   const doctor = (await cluster.shoal(['doctor'], { check: false })).stdout;
   t.match(doctor, 'as plain text');
-  t.notMatch(doctor, 'Strangers');
   for (const node of nodes)
     t.same(await reachablePorts(lab.host('stranger'), node), [80, 443, 9896], node.name);
 });
