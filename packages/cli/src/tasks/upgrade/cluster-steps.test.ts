@@ -134,6 +134,12 @@ t.test('those who have drift are told when it is repaired', async (t) => {
   t.same(stepsOf({}, { drifted: ['shop'] }), ['drifted-services: shop']);
 });
 
+t.test('those who have a migration are told that going back asks', async (t) => {
+  const tasks = { migrate: { command: ['./migrate'], beforeRollout: true } };
+  const spec = { services: { shop: { blueprint: 'app', nodes: 'all', tasks } as const } };
+  t.same(stepsOf({}, { spec }), ['past-migrations: shop']);
+});
+
 t.test('those who have stopped a service are told that a release to it is no success', async (t) => {
   t.same(stepsOf({}, { stopped: ['shop'] }), ['stopped-services: shop']);
 });

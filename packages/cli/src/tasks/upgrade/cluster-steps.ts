@@ -134,6 +134,15 @@ function driftedServices({ drifted }: ClusterFacts): UpgradeStep[] {
   return drifted.length === 0 ? [] : [{ name: 'drifted-services', services: drifted, text, stops: false }];
 }
 
+function migratingServices({ spec }: ClusterFacts): UpgradeStep[] {
+  const services = Object.entries(spec.services).flatMap(([name, { tasks = {} }]) =>
+    Object.values(tasks).some(({ beforeRollout }) => beforeRollout) ? name : [],
+  );
+  const text =
+    'Every return to a release from before a migration now asks first. Scripts need --past-migrations, and a Git revert needs approval';
+  return services.length === 0 ? [] : [{ name: 'past-migrations', services, text, stops: false }];
+}
+
 /** The steps of an upgrade from the previous release that concern a cluster. Those that stop it come first. */
 export function clusterSteps(facts: ClusterFacts): UpgradeStep[] {
   const defaults = facts.missingDefaults.flatMap((missing) => {
@@ -150,6 +159,7 @@ export function clusterSteps(facts: ClusterFacts): UpgradeStep[] {
     ...(facts.needsTunnel && facts.spec.network?.encryption === undefined ? [tunnel] : []),
     ...stoppedServices(facts),
     ...driftedServices(facts),
+    ...migratingServices(facts),
     ...updateSteps(facts.builtin),
   ];
   return steps.toSorted((a, b) => Number(b.stops) - Number(a.stops));
