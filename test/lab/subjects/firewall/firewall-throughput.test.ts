@@ -8,7 +8,7 @@ const cluster = await createCluster({ nodes: ['host'], isStranger: true });
 t.teardown(() => cluster.destroy());
 const { lab } = cluster;
 const host = lab.host('host');
-const pairs = 21;
+const pairs = 41;
 
 async function rate(hasRules: boolean, header: string): Promise<number> {
   await host.exec(
@@ -43,8 +43,11 @@ await t.test('every request is answered at full load, with and without rules', a
       const ratio = (await rate(rulesFirst, header)) / (await rate(!rulesFirst, header));
       ratios.push(rulesFirst ? ratio : 1 / ratio);
     }
-    const median = ratios.sort((a, b) => a - b)[pairs >> 1] ?? 0;
-    t.ok(median > 0);
-    t.comment(`${header}: ${median.toFixed(3)} of the rate without rules (median of ${pairs} pairs)`);
+    ratios.sort((a, b) => a - b);
+    const [low, median, high] = [0.25, 0.5, 0.75].map((part) => ratios[Math.floor(pairs * part)]?.toFixed(3));
+    t.ok(Number(low) > 0);
+    t.comment(
+      `${header}: ${median} of the rate without rules (median of ${pairs} pairs; quartiles ${low} and ${high})`,
+    );
   }
 });
