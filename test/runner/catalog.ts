@@ -64,10 +64,12 @@ export const groups: ReadonlyMap<string, readonly string[]> = new Map([
     [
       'subjects/firewall/',
       'upgrade/upgrade-open-ports.',
+      'upgrade/peer-names-',
       'calls/backend-ports.',
       'containers/containers-ports.',
       ...[
         'locations/locations-encryption.',
+        'locations/locations-tunnel.',
         'apps/apps-neighbors.',
         'deploy/deploy-uploads.',
         'hosts/hosts-remove.',
