@@ -351,7 +351,14 @@ steps:
   # In the background, because it waits for as long as the majority depends on this node.
   - id: peer-name
     type: exec
-    check: [sh, -c, 'systemctl is-active -q "$1_etcd-restart" || "$0" has-peer-name', "{{ command }}", "{{ unit }}"]
+    check:
+      [
+        sh,
+        -c,
+        'systemctl is-active -q "$1_etcd-restart" || "$0" has-peer-name',
+        "{{ command }}",
+        "{{ unit }}",
+      ]
     command:
       - systemd-run
       - --collect

@@ -374,8 +374,22 @@ steps:
   # Of the running processes, only the monitor has this module. Redis keeps serving.
   - id: restart-monitor
     type: exec
-    check: [sh, -c, '[ -e "$1" ] && ! [ "$0" -nt "$1" ]', "{{ program }}/kit_peers.py", "{{ config }}/monitor-restarted"]
-    command: [sh, -c, 'systemctl try-restart "$0" && touch "$1"', "{{ unit }}-monitor.service", "{{ config }}/monitor-restarted"]
+    check:
+      [
+        sh,
+        -c,
+        '[ -e "$1" ] && ! [ "$0" -nt "$1" ]',
+        "{{ program }}/kit_peers.py",
+        "{{ config }}/monitor-restarted",
+      ]
+    command:
+      [
+        sh,
+        -c,
+        'systemctl try-restart "$0" && touch "$1"',
+        "{{ unit }}-monitor.service",
+        "{{ config }}/monitor-restarted",
+      ]
 
   #include shared/backups/off-site-steps.yaml user="'redis'" paths="none | push: backups" volumes="none" holdsBackups="true"
   - {
