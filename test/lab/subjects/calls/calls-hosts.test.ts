@@ -100,7 +100,7 @@ t.test('it serves a container and its migration, but no neighbor of the host', a
   t.match(await inContainer(get), '200 OK');
   const host = await inContainer('echo $API_HOST');
   await b.exec(`ip route add ${host} via ${box.address}`);
-  t.match(await shell(b, `curl -vm 5 --noproxy '*' http://${host}:9893 2>&1`), /Empty reply|reset by peer/);
+  t.match(await shell(b, `curl -vm 5 --noproxy '*' http://${host}:9893 2>&1`), /Connection refused/);
 });
 
 t.test('calls wait while the only instance restarts, and follow it to another node', async (t) => {
