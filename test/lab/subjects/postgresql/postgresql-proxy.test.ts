@@ -74,6 +74,8 @@ const services: Record<string, object | undefined> = {
   db: {
     blueprint: 'postgresql',
     nodes: ['db1', 'db2', 'db3'],
+    // For the checks of the hand-written HAProxy.
+    publicPorts: [{ port: 8008, from: [app.address] }],
     params: { certificate: { certificate: 'db' }, databases: { shop: { password: { secret: 'db' } } } },
   },
   shop: application('shop', 8080, viaProxy),
