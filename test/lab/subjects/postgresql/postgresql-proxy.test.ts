@@ -207,7 +207,7 @@ t.test('it serves a container and its migration, but no neighbor of the host', {
   await containerReaches();
   const host = await shell(box, `podman exec shoal-web /bin/busybox sh -c 'echo $DB_HOST'`);
   await app.exec(`ip route add ${host} via ${box.address}`);
-  t.match(await shell(app, `psql -w -h ${host} -p 9893 2>&1`), /closed the connection|reset by peer/);
+  t.match(await shell(app, `psql -w -h ${host} -p 9893 2>&1`), /Connection refused/);
 });
 
 t.test('a planned switchover', (t) =>
