@@ -136,6 +136,16 @@ def prepare() -> None:
     remember(isPrepared=True, restoring=[])
 
 
+def expire(empty: set[str]) -> None:
+    """A path that is `empty` now may have lost its data, so the last snapshot with that data stays."""
+    last = {path: one["id"] for one in snapshots() or [] for path in empty.intersection(one["paths"])}
+    kept = ["--keep-within=1d", f"--keep-daily={OFF_SITE['keepDays']}"]
+    groups = json.loads(restic("forget", "--dry-run", "--json", "--group-by=host", *kept))
+    expired = {one["id"] for group in groups for one in group["remove"] or []} - set(last.values())
+    if expired:
+        restic("forget", "--prune", *expired)
+
+
 def copy() -> None:
     filled, copied_at = list(filter(has_content, paths())), time.time()
     if SETTINGS["holdsBackups"]:
@@ -143,15 +153,15 @@ def copy() -> None:
         copied_at = max((file.stat().st_mtime for file in files), default=0)
     if snapshots() is None:
         restic("init")
+    # A prune that was killed leaves a lock, on which every backup fails. This only removes stale ones.
+    restic("unlock")
     PLACEHOLDER.touch()
     options = ["--quiet", "--one-file-system", f"--host={NODE}", f"--tag={owner()}"]
     options += [f"--exclude={pattern}" for pattern in OFF_SITE["exclude"]]
     restic("backup", *options, "--", str(PLACEHOLDER), *filled)
     remember(copiedAt=copied_at)
     if abs(time.time() - state().get("prunedAt", 0)) > 86400:
-        restic("unlock")
-        kept = ["--keep-within=1d", f"--keep-daily={OFF_SITE['keepDays']}"]
-        restic("forget", "--group-by=host", *kept, "--prune")
+        expire(set(paths()) - set(filled))
         remember(prunedAt=time.time())
 
 

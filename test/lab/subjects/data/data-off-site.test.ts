@@ -184,6 +184,32 @@ await t.test('after the loss of all hosts, the guide leads to the same rows and 
   t.match(await backupStates({ ask }), { controller: 'ok' });
 });
 
+await t.test("a killed prune stops no backup, and an empty folder's last data doesn't expire", async (t) => {
+  const host = lab.host('new-1');
+  const restic = async (words: string) => (await host.exec(`off-site-shop restic ${words}`)).stdout;
+  const [folder, home] = ['/var/lib/shoal-app/shop', '/var/lib/shoal-off-site/shop'];
+  await host.exec(`systemctl stop shoal-off-site-shop.timer shoal-off-site-shop.service`);
+  await restic('unlock --remove-all');
+  await restic(`forget $(off-site-shop restic list snapshots -q)`);
+  // The data is in the first two of 17 days.
+  for (let day = 10; day < 27; day++)
+    await restic(
+      `backup --host=web-1 --time='2020-01-${day} 12:00:00' ${day < 12 ? folder : `${home}/placeholder`}`,
+    );
+  await host.exec(`rm ${folder}/photo; echo '{"isPrepared": true}' > ${home}/state.json`);
+  await host.exec(
+    'systemd-run --unit=slow -p KillSignal=KILL off-site-shop restic check --read-data --limit-download=1',
+  );
+  await waitFor('its exclusive lock', () => restic('list locks --no-lock -q'));
+  await host.exec('systemctl stop slow');
+  await t.rejects(restic(`backup ${home}/placeholder`), /already locked/);
+  await host.exec('off-site-shop copy-if-due; systemctl start shoal-off-site-shop.timer');
+  const days = (JSON.parse(await restic('snapshots --json')) as { time: string }[]).map(({ time }) =>
+    time.slice(0, 10),
+  );
+  t.same([days.length, ...days.slice(0, 2)], [15, '2020-01-11', '2020-01-14']);
+});
+
 await t.test('without offSite, no job is left that writes to the bucket', async (t) => {
   await run('shoal service set shop offSite.enabled=false');
   const isActive = ['systemctl', 'is-active', 'shoal-off-site-shop.timer'];
