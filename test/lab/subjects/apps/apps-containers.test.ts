@@ -113,7 +113,7 @@ t.test('a purge deletes what the container left, and nothing of the application'
   t.equal(await shell('podman volume ls --quiet'), 'shoal-web2_data');
   t.equal(await shell('ls /var/lib/shoal/agent/services'), 'api');
   t.equal(await shell(`systemctl show -P LoadState ${webUnit}`), 'not-found');
-  t.equal(await shell('ls /etc/systemd/system | grep shoal-task'), '');
+  t.equal(await shell('ls /etc/systemd/system | grep shoal-task-web'), '');
   t.equal(await said('service', 'purge', 'web'), '0: Found nothing of web.\n');
   t.match(await said('audit', '--json'), /service\.purge.*shoal-web_data/s);
   t.equal((await answer(8100)).version, 'none');

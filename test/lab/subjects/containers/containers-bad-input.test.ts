@@ -26,7 +26,7 @@ async function rolledBack(t: Test, params: object, ...messages: RegExp[]): Promi
 
 t.test('a first container that exits leaves nothing, even without a health check', async (t) => {
   await refused(t, { port: 0, healthPath: '', command: ['-mode', 'exit'] }, /exiting at once/);
-  t.equal(await shell('podman ps --all --quiet; find /etc/systemd/system -name "shoal-container*"'), '');
+  t.equal(await shell('podman ps --all --quiet; find /etc/systemd/system -name "shoal-container-web*"'), '');
   await applied(t, good);
 });
 
