@@ -5,9 +5,9 @@
 . "$(dirname "$0")/layer.sh"
 repository=$root/opt/rpms
 
-apt_install_online dnf rpm libatomic1 liblua5.3-0 libopentracing-c-wrapper0 libwrap0
+apt_install_online dnf rpm libatomic1 liblua5.3-0 libopentracing-c-wrapper0 libwrap0 libnftables1 libedit2
 chroot "$root" apt-get clean
-for name in nginx nginx-common haproxy socat; do dpkg-deb --extract "$base/opt/debs/${name}"_*.deb "$work/debian"; done
+for name in nginx nginx-common haproxy socat nftables; do dpkg-deb --extract "$base/opt/debs/${name}"_*.deb "$work/debian"; done
 
 # Writes standard input to a file of the next package.
 put() { install -D -m "${2:-644}" /dev/stdin "$work/tree$1"; }
@@ -74,6 +74,9 @@ useradd --system haproxy; mkdir -p /var/lib/haproxy /etc/haproxy/conf.d; systemc
 
 put /usr/bin/socat 755 < "$work/debian/usr/bin/socat"
 pack socat 1.7.4
+
+put /usr/sbin/nft 755 < "$work/debian/usr/sbin/nft"
+pack nftables 1.0.6
 
 for version in 1.0 2.0; do
   pack tool $version "Epoch: 1

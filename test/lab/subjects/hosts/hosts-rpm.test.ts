@@ -164,8 +164,15 @@ t.test("nginx serves behind HAProxy with Red Hat's users and units, and both rel
 t.test('a removed host keeps serving, and only its services keep their files', async (t) => {
   await cluster.shoal(['host', 'remove', 'el', '--ssh', 'ops@el', '--keep-services', '--yes'], slow);
   t.equal(await versions('shoal*'), '');
-  const others = (await leftovers()).split('\n').filter((path) => !/nginx|haproxy/.test(path));
+  const others = (await leftovers())
+    .split('\n')
+    .filter((path) => !/nginx|haproxy|firewall|shoal-(container|task)-\.service\.d/.test(path));
   t.strictSame(others, ['/var/lib/shoal']);
   t.equal(await sh('echo /var/lib/shoal/*/*'), '/var/lib/shoal/agent/services');
   t.equal(await sh('curl -s http://127.0.0.1:8080/'), 'hello');
+  t.equal(
+    (await controller.exec(`curl -s ${host.address}:8080`, { check: false })).code,
+    7,
+    'and its closed port',
+  );
 });
