@@ -53,6 +53,17 @@ t.test('a host with the same configuration joins the service, and no secret is r
   );
 });
 
+t.test('an adoption that the node has refused can be repeated', async (t) => {
+  const { controller, adopt, a } = await scene(t);
+  await ended(controller, (await apply(controller, 'cluster: shoal\nservices: {}\n')).revision);
+  a.behavior = 'fail';
+  await adopt('a');
+  a.behavior = 'converge';
+  a.programs = [{ ...nginx, files: { '/etc/nginx/nginx.conf': 'corrected' }, secrets: {} }];
+  await adopt('a');
+  t.match(await controller.parts.revisions.get(), { status: 'active', spec: 'corrected' });
+});
+
 t.test('the spec carries any text exactly', async (t) => {
   const { adoptions, a } = await scene(t);
   const texts = [

@@ -55,7 +55,7 @@ export class Adoptions {
    * @throws ShoalError like `plan`; `conflict` if the plan is no longer the same
    */
   async apply(request: OperationInput<'adoption.apply'>, actor: Actor): Promise<ApplyResult> {
-    const { plan, secrets } = await this.#prepare(request, actor);
+    const { plan, secrets, editOf } = await this.#prepare(request, actor);
     const { node, spec, basedOn, programs } = plan;
     if (plan.specHash !== request.specHash) {
       throw new ShoalError(
@@ -75,19 +75,20 @@ export class Adoptions {
         5,
       )} on ${node}`;
     // The whole spec would undo what another service's failed release has left.
-    const edit = basedOn > 0 && { editOf: basedOn };
+    const edit = editOf > 0 && { editOf };
     return this.#deps.specChanges.apply({ spec, file, reason, basedOn, ...edit, confirmed: true }, actor);
   }
 
   async #prepare(
     request: Request,
     actor: Actor,
-  ): Promise<{ plan: AdoptionPlan; secrets: Proposal['secrets'] }> {
+  ): Promise<{ plan: AdoptionPlan; secrets: Proposal['secrets']; editOf: number }> {
     const { nodes, revisions, vault, clusterName } = this.#deps;
     const node = nodes.view(request.node);
     const { adoptable, warnings } = select(await nodes.ask(node.name).findPrograms(), request);
-    const basedOn = this.#deps.rollouts.versions.latest;
-    const before = basedOn === 0 ? '' : (await revisions.record(basedOn)).spec;
+    // Like any edit, it starts from what runs, and not from a revision that has failed.
+    const { latest: basedOn, spec: editOf } = this.#deps.rollouts.versions;
+    const before = editOf === 0 ? '' : (await revisions.record(editOf)).spec;
     const base = before || editYaml('', { cluster: clusterName, services: {} });
     const { spec, programs, secrets } = await propose(base, adoptable, { node, vault });
     const tried =
@@ -100,11 +101,11 @@ export class Adoptions {
       basedOn,
       spec,
       specHash: contentHash(spec),
-      text: unifiedDiff(before, spec, basedOn === 0 ? 'nothing' : `revision ${basedOn}`, 'proposal'),
+      text: unifiedDiff(before, spec, editOf === 0 ? 'nothing' : `revision ${editOf}`, 'proposal'),
       differences: tried.differences,
       warnings: [...warnings, ...tried.warnings],
     };
-    return { plan, secrets };
+    return { plan, secrets, editOf };
   }
 
   async #dryRun(
