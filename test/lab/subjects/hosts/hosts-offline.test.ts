@@ -74,7 +74,13 @@ await t.test('three hosts without any package source are added, and serve', asyn
   }
   t.same(await aptFiles(), before, "apt's sources and lists are unchanged");
   t.equal((await web.exec('find /var/lib/shoal -name "*.deb"')).stdout, '', 'no download is left');
-  t.same(await cluster.ask('package', 'fetch', '--dry-run'), ['haproxy', 'libatomic1', 'nginx', 'socat']);
+  t.same(await cluster.ask('package', 'fetch', '--dry-run'), [
+    'haproxy',
+    'libatomic1',
+    'nftables',
+    'nginx',
+    'socat',
+  ]);
 });
 
 await t.test("a package for another release isn't used, and the step names the remedy", async (t) => {
