@@ -9,11 +9,11 @@ import {
   ShoalError,
 } from '@shoal/common';
 import type { Actor } from '../../base/callers/actor.js';
+import type { ServiceEdits } from '../../changes/edits/service-edits.js';
 import type { SpecChanges } from '../../changes/spec-changes.js';
 import type { SpecPlanner } from '../../changes/spec-planner.js';
 import type { Nodes } from '../../fleet/nodes/nodes.js';
 import type { Rollouts } from '../../fleet/rollout/rollouts.js';
-import type { Revisions } from '../../records/manifests/revisions.js';
 import { unifiedDiff } from '../../records/manifests/unified-diff.js';
 import type { Secrets } from '../../records/vault/secrets.js';
 import type { Vault } from '../../records/vault/vault.js';
@@ -22,7 +22,7 @@ import { type Proposal, propose } from './propose.js';
 export interface AdoptionsDeps {
   readonly clusterName: string;
   readonly nodes: Pick<Nodes, 'view' | 'ask'>;
-  readonly revisions: Pick<Revisions, 'record'>;
+  readonly serviceEdits: Pick<ServiceEdits, 'snapshot'>;
   readonly rollouts: Pick<Rollouts, 'versions'>;
   readonly planner: Pick<SpecPlanner, 'plan'>;
   readonly specChanges: Pick<SpecChanges, 'apply'>;
@@ -83,12 +83,12 @@ export class Adoptions {
     request: Request,
     actor: Actor,
   ): Promise<{ plan: AdoptionPlan; secrets: Proposal['secrets']; editOf: number }> {
-    const { nodes, revisions, vault, clusterName } = this.#deps;
+    const { nodes, rollouts, serviceEdits, vault, clusterName } = this.#deps;
     const node = nodes.view(request.node);
     const { adoptable, warnings } = select(await nodes.ask(node.name).findPrograms(), request);
-    // Like any edit, it starts from what runs, and not from a revision that has failed.
-    const { latest: basedOn, spec: editOf } = this.#deps.rollouts.versions;
-    const before = editOf === 0 ? '' : (await revisions.record(editOf)).spec;
+    const basedOn = rollouts.versions.latest;
+    const { revision: editOf, text } = await serviceEdits.snapshot();
+    const before = editOf === 0 ? '' : text;
     const base = before || editYaml('', { cluster: clusterName, services: {} });
     const { spec, programs, secrets } = await propose(base, adoptable, { node, vault });
     const tried =
