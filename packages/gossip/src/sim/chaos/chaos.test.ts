@@ -36,6 +36,10 @@ test('late news of a leave is passed on before the queues are judged', async (t)
   t.same(playChaos(43_172_616).violations.map(formatViolation), []);
 });
 
+test('a newcomer that a delayed exchange misleads about a dead node corrects its view', async (t) => {
+  t.same(playChaos(39_501_923).violations.map(formatViolation), []);
+});
+
 test('a seed replays exactly, to the last line of its trace', async (t) => {
   const [once, again, other] = [playChaos(7, SMALL), playChaos(7, SMALL), playChaos(8, SMALL)];
   t.equal(once.fingerprint, again.fingerprint);

@@ -89,6 +89,9 @@ export function playChaos(seed: number, options: ChaosOptions = {}): ChaosResult
   const convergedMs = watch.converge();
   trace.note(`all views are the truth after ${convergedMs / 1000} s`);
   if (watch.isConverged()) {
+    // An exchange that losses have delayed can still bring a view from before, such as a dead node to a newcomer.
+    world.run(world.config.streamTimeoutMs);
+    watch.converge();
     world.run(STABLE_MS);
     watch.checkViews('after it had been the truth');
     // An exchange can still bring news, such as that a member which counts as failed had left.

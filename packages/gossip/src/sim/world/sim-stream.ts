@@ -53,7 +53,7 @@ export class SimStream {
 
   #arrived(): void {
     const process = this.#to.process;
-    if (this.#to.up && this.#passes()) process?.takeTask({ run: () => this.#answer(process) });
+    if (this.#open && this.#to.up && this.#passes()) process?.takeTask({ run: () => this.#answer(process) });
   }
 
   #answer(process: SimNode): void {
