@@ -5,6 +5,7 @@ import { type ControllerOptions, readControllerConfig, type StartContext } from 
 import { type RunningController, startLeader } from './leader.js';
 import { openProcessModules, type StoredCluster } from './process-modules.js';
 import { openClusterIdentity } from './records/cluster/cluster-identity.js';
+import { removeDrillCopy } from './recovery/backup/drill.js';
 import { openStore } from './recovery/backup/store-copies.js';
 import { undoMigration } from './upkeep/upgrade/after-rollback.js';
 
@@ -68,6 +69,7 @@ async function openDataDirectory({ config }: StartContext, stops: ShutdownStack)
   const lock = await lockDirectory(config.dataDir);
   stops.add('lock', () => lock.release());
   await chmod(config.dataDir, 0o700);
+  await removeDrillCopy(config.dataDir);
 }
 
 /** Opens the store in the data directory. The first start creates the cluster's identity. */

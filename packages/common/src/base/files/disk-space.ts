@@ -55,11 +55,16 @@ function lowBytes(totalBytes: number): number {
   return Math.min(totalBytes / 10, plentyBytes);
 }
 
+/** The least free space with which a disk is neither `low` nor `full`. */
+export function keptFreeBytes({ totalBytes }: DiskSpace): number {
+  return Math.ceil(Math.max(diskFullBytes, lowBytes(totalBytes)));
+}
+
 /** How many bytes can be written below `path` before its disk is `low` or `full`; infinite if that is unknown. */
 export function spareBytes(path: string): number {
   const space = diskSpace(path);
   if (space === undefined) return Number.POSITIVE_INFINITY;
-  return Math.max(0, space.freeBytes - Math.ceil(Math.max(diskFullBytes, lowBytes(space.totalBytes))));
+  return Math.max(0, space.freeBytes - keptFreeBytes(space));
 }
 
 /** Throws ENOSPC, like a write, if this process can't write that many more bytes below `path`. */

@@ -1,6 +1,7 @@
 import {
   type BackupStatusView,
   type BackupView,
+  isDiskFull,
   type Logger,
   type Notice,
   type OperationOutput,
@@ -20,6 +21,7 @@ import { auditWrite } from '../../records/audit/audit.js';
 import { type BackupKey, ensureBackupKey } from './backup-key.js';
 import { createDestination } from './create-destination.js';
 import type { Destination } from './destination.js';
+import { type DrillResult, drillBackup } from './drill.js';
 import { removeFiles, storeFiles, type UsedFile } from './large-files.js';
 import { backupName, parseBackupName } from './names.js';
 import { type NewBackup, storeBackup, streamBackup } from './new-backup.js';
@@ -137,6 +139,11 @@ export class Backups {
       await this.#followOffSite();
       return this.#run(by);
     });
+  }
+
+  /** Restores the newest backup into a scratch folder, and checks it. Never rejects. */
+  drill(): Promise<DrillResult> {
+    return this.#runs.run(() => this.#drill().catch((error: unknown) => this.#drillFailed(error, null)));
   }
 
   async list(): Promise<OperationOutput<'backup.list'>> {
@@ -275,22 +282,69 @@ export class Backups {
     }
   }
 
+  async #drill(): Promise<DrillResult> {
+    const { cluster, config } = this.#deps;
+    const notTried = (text: string) =>
+      ({ outcome: 'not-tried', text, backupAt: null, seconds: null }) as const;
+    await this.#followOffSite();
+    const destination = this.#destination;
+    if (destination === undefined) return notTried('Backups are turned off');
+    if (this.#state.isRestored) return notTried('Backups are paused since the restore');
+    const newest = (await this.list()).backups.find(({ clusterId }) => clusterId === cluster.id);
+    if (newest === undefined) {
+      if (this.#state.interval?.destination !== destination.label) return notTried('There is no backup yet');
+      throw new ShoalError('file-not-found', `The backups in ${destination.label} are gone`);
+    }
+    const { name, createdAt: backupAt } = newest;
+    const from = { destination, key: await this.#key(), clusterId: cluster.id };
+    const signal = AbortSignal.any([this.#stopping.signal, this.#replacing.signal]);
+    try {
+      const { seconds, files } = await drillBackup(name, from, config.dataDir, signal);
+      await this.#save({ proved: { name, files }, hasFailedDrill: false });
+      const time = new Date(backupAt).toISOString().replace(/\.\d+/, '');
+      return {
+        outcome: 'restored',
+        text: `Restored the backup of ${time} in ${seconds.toFixed(1)} s`,
+        backupAt,
+        seconds,
+      };
+    } catch (error) {
+      return this.#drillFailed(error, backupAt);
+    }
+  }
+
+  async #drillFailed(error: unknown, backupAt: number | null): Promise<DrillResult> {
+    const result = { text: ShoalError.from(error).message, backupAt, seconds: null };
+    if (this.#stopping.signal.aborted || this.#replacing.signal.aborted)
+      return { ...result, outcome: 'not-tried', text: 'The drill was interrupted' };
+    if (isDiskFull(error)) return { ...result, outcome: 'no-room' };
+    await this.#save({ hasFailedDrill: true });
+    return { ...result, outcome: 'failed' };
+  }
+
   async #removeExpired(good: BackupView): Promise<void> {
     if (this.#deps.isPaused?.()) return;
     const { backups } = await this.list();
     const { keep, everyMs } = this.#deps.config.backup;
     // Off-site, each revision adds a backup, and a busy day must not push out the earlier days.
     const keptSince = this.#offSite ? good.createdAt - keep * everyMs : Number.POSITIVE_INFINITY;
-    const expired = expiredBackups(backups, good, keep).filter(({ createdAt }) => createdAt <= keptSince);
+    const expired = expiredBackups(backups, good, keep, this.#state).filter(
+      ({ createdAt }) => createdAt <= keptSince,
+    );
     const destination = this.#configured();
     for (const { name } of expired) await destination.remove(name);
     if (this.#offSite === undefined) return;
-    const kept = backups.filter((one) => one.clusterId === good.clusterId && !expired.includes(one));
+    const { proved } = this.#state;
+    const kept = backups.filter(
+      (one) => one.clusterId === good.clusterId && !expired.includes(one) && one.name !== proved?.name,
+    );
     const oldest = Math.min(good.createdAt, ...kept.map(({ createdAt }) => createdAt));
     const files = Object.entries(this.#state.files ?? {});
-    const unused = files.filter(([, listedAt]) => listedAt < oldest).map(([sha256]) => sha256);
+    const unused = files.flatMap(([sha256, listedAt]) =>
+      listedAt < oldest && !proved?.files.includes(sha256) ? sha256 : [],
+    );
     await removeFiles(unused, { destination, clusterId: good.clusterId });
-    await this.#save({ files: Object.fromEntries(files.filter(([, listedAt]) => listedAt >= oldest)) });
+    await this.#save({ files: Object.fromEntries(files.filter(([sha256]) => !unused.includes(sha256))) });
   }
 
   async #succeeded(backup: BackupView, by: string | null, change: BackupState): Promise<void> {

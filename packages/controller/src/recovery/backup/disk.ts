@@ -1,5 +1,5 @@
 import { type FileHandle, open } from 'node:fs/promises';
-import { diskSpace, messageOf, ShoalError } from '@shoal/common';
+import { diskSpace, keptFreeBytes, messageOf, ShoalError } from '@shoal/common';
 
 const mebibyte = 1024 * 1024;
 /** Left for the controller's own writes. */
@@ -8,7 +8,16 @@ const reserveBytes = 8 * mebibyte;
 /** @throws ShoalError `controller-disk-full` unless `bytes` fit on the directory's disk */
 export function checkSpace(directory: string, bytes: number, purpose: string): void {
   const needed = bytes + reserveBytes;
-  const free = diskSpace(directory)?.freeBytes ?? needed;
+  requireFree(directory, needed, diskSpace(directory)?.freeBytes ?? needed, purpose);
+}
+
+/** Like `checkSpace`, for work that nobody asked for: it must not even leave the disk nearly full. */
+export function checkSpare(directory: string, bytes: number, purpose: string): void {
+  const space = diskSpace(directory);
+  if (space !== undefined) requireFree(directory, bytes + keptFreeBytes(space), space.freeBytes, purpose);
+}
+
+function requireFree(directory: string, needed: number, free: number, purpose: string): void {
   if (free >= needed) return;
   throw new ShoalError(
     'controller-disk-full',

@@ -11,6 +11,10 @@ export interface BackupState {
   readonly revision?: number;
   /** By the checksum of each large file: the time of the last backup that lists it. */
   readonly files?: Readonly<Record<string, number>>;
+  /** The last backup that a drill restored, with the checksums of its large files. They don't expire. */
+  readonly proved?: { readonly name: string; readonly files: readonly string[] };
+  /** The last drill found its backup unusable. */
+  readonly hasFailedDrill?: boolean;
   /** When the current interval began, and for which destination. */
   readonly interval?: { readonly since: number; readonly destination: string };
   /** The public key of the last good backup. */
@@ -56,15 +60,21 @@ export function nextBackupAt({
   return Math.max(retryAt ?? due, now);
 }
 
-/** The backups to remove after a good one. It stays itself, and so do those of other clusters. */
+/**
+ * The backups to remove after a good one. It stays itself, and so do those of other clusters and the last one that a
+ * drill restored. If a drill failed and none is known to restore, any of them may be the last good one.
+ */
 export function expiredBackups(
   newestFirst: readonly BackupFileView[],
   good: BackupFileView,
   keep: number,
+  { proved, hasFailedDrill }: BackupState,
 ): BackupFileView[] {
+  if (hasFailedDrill && !newestFirst.some(({ name }) => name === proved?.name)) return [];
   return newestFirst
     .filter(({ clusterId, name }) => clusterId === good.clusterId && name !== good.name)
-    .slice(keep - 1);
+    .slice(keep - 1)
+    .filter(({ name }) => name !== proved?.name);
 }
 
 /** What needs attention. */
