@@ -18,6 +18,7 @@ import { NodeChanges } from './changes/node-changes.js';
 import { AbsenceTracker } from './changes/placement/absence-tracker.js';
 import { Placer } from './changes/placement/placer.js';
 import { ReleaseHistory } from './changes/releases/release-history.js';
+import { Replacements } from './changes/renames/replacements.js';
 import { createDisclose } from './changes/scopes/disclose.js';
 import { Scopes } from './changes/scopes/scopes.js';
 import { SpecChanges } from './changes/spec-changes.js';
@@ -312,7 +313,9 @@ export async function openCore(deps: CoreDeps, stops: ShutdownStack): Promise<Co
     resolver,
   });
   const releases = new Releases({ ...deps, uploadCatalog, manifests, rollouts });
+  const history = new ReleaseHistory({ store, rollouts });
   const checker = new SpecChecker({
+    replacements: new Replacements({ nodes, manifests, history }),
     clusterName: cluster.name,
     manifests,
     revisions,
@@ -328,7 +331,6 @@ export async function openCore(deps: CoreDeps, stops: ShutdownStack): Promise<Co
     isKept: (blueprint) => apply.keepBlueprints && library.isBuiltin(blueprint),
   });
   const serviceEdits = new ServiceEdits({ store, revisions, manifests, rollouts, nodes });
-  const history = new ReleaseHistory({ store, rollouts });
   const wayBack = new WayBack({ serviceEdits, history, taskRuns, rollouts, revisions, manifests, vault });
   const planner = new SpecPlanner({
     portChanges,

@@ -39,6 +39,9 @@ services.*.needs:
   examples: [[auth]]
 services.*.rollout: Overrides keys of the spec's `rollout` for changes of this service. In a change of several services, it applies only if all of them have the same.
 services.*.restartAfterUpdates: Overrides rollout.restartAfterUpdates for this service.
+services.*.startsEmpty:
+  description: This new service replaces one with data, and is meant to start without that data. Only the revision that adds it needs this.
+  default: false
 services.*.drift:
   description: Whether configuration drift on a node is only reported, or also repaired.
   default: report

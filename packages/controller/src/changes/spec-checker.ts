@@ -66,6 +66,7 @@ import type { EditRequest, MergedEdit } from './edits/service-edits.js';
 import { faultyPins } from './faulty-pins.js';
 import { pendingUpdates } from './pending-updates.js';
 import { portChanges } from './port-changes.js';
+import type { Replacements } from './renames/replacements.js';
 import { noContent } from './scopes/spec-effect.js';
 import type { ReleaseRequest, Releases } from './uploads/releases.js';
 
@@ -122,6 +123,7 @@ export interface SpecCheckerDeps {
   readonly vault: Pick<Vault, 'names'>;
   readonly certificateStore: Pick<CertificateStore, 'list' | 'get'>;
   readonly releases: Pick<Releases, 'complete'>;
+  readonly replacements: Pick<Replacements, 'check'>;
   readonly now: () => number;
   readonly license: Pick<LicenseKeeper, 'name' | 'effective'>;
   /** The blueprints that specs can use now. */
@@ -177,6 +179,12 @@ export class SpecChecker {
     } catch (thrown) {
       throw await this.#withBlueprintHint(ShoalError.from(thrown), { spec, blueprints });
     }
+    const replaced = await this.#deps.replacements.check(
+      { spec, blueprints },
+      running,
+      document,
+      request.scope,
+    );
     await this.#checkPlainSecrets({ spec, blueprints }, running, document, text);
     await runBlueprintChecks(spec, blueprints, nodes.places(), document);
     checkEmailDomains({ spec, blueprints }, running, document);
@@ -193,6 +201,7 @@ export class SpecChecker {
     const faults = faultNotices({ spec, blueprints }).map(noticeText);
     const all = [
       ...texts,
+      ...replaced,
       ...completed.warnings,
       ...faults,
       ...swallowedKeyWarnings(spec).map((warning) => warning.text),

@@ -23,6 +23,8 @@ export interface PortUser {
   readonly process: ProcessSpec;
   readonly ports?: readonly ListeningPort[];
   readonly steps?: readonly RenderedStep[];
+  /** In place of `steps`, for a service in force. */
+  readonly units?: readonly string[];
   readonly drain?: RenderedService['drain'];
 }
 
@@ -127,9 +129,10 @@ async function foreignHolder(
 }
 
 /** The service's own process and, with systemd, those of units that it starts. */
-function processesOf({ process, steps = [], drain }: PortUser, { kind }: Supervisor): readonly ProcessSpec[] {
+function processesOf(service: PortUser, { kind }: Supervisor): readonly ProcessSpec[] {
+  const { process, steps = [], drain } = service;
   if (kind === 'process') return [process];
-  const units = steps.flatMap((step) => (step.type === 'unit' ? [step.unit] : []));
+  const units = service.units ?? steps.flatMap((step) => (step.type === 'unit' ? [step.unit] : []));
   const all = new Set([process.unit ?? [], units, drain?.surge?.unit ?? []].flat());
   return [...all].map((unit) => ({ ...process, unit }));
 }

@@ -354,6 +354,8 @@ export const controllerReasons = {
   'registry-unavailable': 'failed_precondition',
   /** The change [removes or reverts something](docs/reference/spec.md#outdated-files). Confirm it. */
   'apply-unconfirmed': 'conflict',
+  /** A new service [replaces one with data](docs/guides/rename-service.md#replace-a-service), and would start empty. */
+  'service-replaced': 'invalid_input',
   /** The last change isn't the one that runs, or nothing ran before it. */
   'undo-impossible': 'failed_precondition',
   /** The change would start an old version of a service on data that a task has migrated since. */
