@@ -30,7 +30,7 @@ async function ticks(t: Test, story: Story): Promise<void> {
   await post(story, '/settings/alerts', { settings: { receivers: [{ webhook: `${cluster.url}/hook` }] } });
   for (const step of ['Run a service', 'Get a certificate', 'Send alerts'])
     await item(`done ${step}`).waitFor();
-  t.match(await item('to do').allTextContents(), [/Schedule backups/]);
+  t.match(await item('to do').allTextContents(), [/Send backups off-site/]);
   await checkLooks(t, page, 'checklist');
   await button(page, 'Hide').click();
   await list.waitFor({ state: 'detached' });

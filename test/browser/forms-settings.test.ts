@@ -84,7 +84,11 @@ async function receivers(t: Test, { page }: Story): Promise<void> {
 
 async function backups(t: Test, { page }: Story): Promise<void> {
   await open(page, 'Backups');
-  await button(page, 'Schedule backups').click();
+  t.match(
+    await region(page, 'Schedule').textContent(),
+    /data directory.*24h.*lost with the controller’s disk/,
+  );
+  await button(page, 'Change the schedule').click();
   t.equal(await page.getByLabel('Backups to keep').count(), 0, 'controller.yaml has it');
   await fill(page, 'Interval', '6h');
   await submit(page);
@@ -105,6 +109,9 @@ async function backups(t: Test, { page }: Story): Promise<void> {
   await button(page, /^Turn off/).click();
   await submit(page, 'Turn off');
   await page.getByText('Backups aren’t scheduled').waitFor();
+  await button(page, 'Schedule backups').click();
+  await submit(page);
+  await button(page, /^Turn off/).waitFor();
 }
 
 async function singleSignOn(t: Test, story: Story): Promise<void> {

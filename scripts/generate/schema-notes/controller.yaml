@@ -97,10 +97,10 @@ leaseTtl: "Maximum time for which a node's lease is valid; at least 1m. The leas
 secondFactor: Two-factor authentication with authenticator apps and passkeys.
 secondFactor.required: "Local users must set up a second factor at their next login."
 certificateTtl: Lifetime of the certificates that identify the nodes, the controller and admin-credentials.json; at least 1h. Each is renewed automatically after two thirds of this time.
-backup: Scheduled backups of the controller. To turn them on, set `folder` or `s3`.
+backup: Scheduled backups of the controller. Without `folder` or `s3`, they go to `backups/` in its data directory.
 backup.folder: { description: Folder for the backups., examples: [/var/backups/shoal] }
-backup.every: Time between backups, at least 1m.
-backup.keep: Number of backups to keep. Older backups of this cluster are deleted, and other files are left alone.
+backup.every: Time between backups, at least 1m. `never` turns the schedule off.
+backup.keep: Number of backups to keep. Older backups of this cluster are deleted, except the last one that a drill restored, and other files are left alone.
 backup.s3: S3-compatible storage for the backups.
 backup.s3.url: { description: Address of the bucket., examples: ["https://s3.example.com/backups"] }
 backup.s3.region: "Region of the bucket. Default: us-east-1."

@@ -27,7 +27,14 @@ export function BackupsPage({ user }: PageProps): JSX.Element {
           <FactList
             facts={[
               ['Last good backup', <Time key="last" at={backup.lastGoodAt} none="none yet" />],
-              ['Next backup', <Time key="next" at={backup.nextAt} none="no schedule" />],
+              [
+                'Next backup',
+                <Time
+                  key="next"
+                  at={backup.nextAt}
+                  none={backup.isDefault ? 'after the first revision' : 'no schedule'}
+                />,
+              ],
               ['Stored in', backup.destination ?? '–'],
             ]}
           />

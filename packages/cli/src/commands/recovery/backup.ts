@@ -21,9 +21,14 @@ async function backUp(
   client: ControllerClient,
   output?: string,
 ): Promise<SavedBackup> {
-  const destination = (await client.call('status.get', {})).backup?.destination;
+  const { destination, isDefault } = (await client.call('status.get', {})).backup ?? {};
   context.progress(() => 'Making and checking a backup ...\n');
   if (output !== undefined || !destination) return downloadBackup(context, client, output ?? '.');
+  if (isDefault) {
+    // The caller's file is the one that can leave the host. The status reports if the controller's own fails.
+    await client.call('backup.create', {}).catch(() => undefined);
+    return downloadBackup(context, client, '.');
+  }
   const backup = await client.call('backup.create', {});
   return { ...backup, location: `${destination}/${backup.name}` };
 }
@@ -99,7 +104,7 @@ export function addBackupCommands(program: Command): void {
     .description("Make an encrypted backup of the controller's data")
     .option(
       '-o, --output <file>',
-      'Write the backup to this file or folder (default: the destination of scheduled backups, or else the current folder)',
+      'Write the backup to this file or folder (default: the folder or bucket that is set for backups, or else the current folder)',
     )
     .action(
       action(async (context, { output }: { output?: string }) => {

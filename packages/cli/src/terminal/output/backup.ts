@@ -5,11 +5,11 @@ import { formatTable } from './table.js';
 import { ago, left, localTime, printable } from './text.js';
 
 /** The line of `shoal status`. */
-export function backupLine({ lastGoodAt, nextAt, isPaused }: BackupStatusView): string {
+export function backupLine({ lastGoodAt, nextAt, isPaused, isDefault }: BackupStatusView): string {
   const last = lastGoodAt === null ? 'none yet (shoal backup)' : `last good one ${ago(lastGoodAt)}`;
   if (isPaused) return `${last}, paused`;
   if (nextAt === null) return lastGoodAt === null ? last : `${last}, no schedule`;
-  return `${last}, next ${nextAt > Date.now() ? `in ${left(nextAt)}` : 'now'}`;
+  return `${last}, next ${nextAt > Date.now() ? `in ${left(nextAt)}` : 'now'}${isDefault ? ', only on its host' : ''}`;
 }
 
 /** The line of a service with data in `shoal status`. */

@@ -58,4 +58,6 @@ export interface BackupStatusView {
   readonly leftHostAt?: Timestamp | null;
   /** The schedule waits for a confirmation after a restore. Absent: it doesn't. */
   readonly isPaused?: boolean;
+  /** No destination is set, so backups go to a folder in the controller's data directory. Absent: one is set. */
+  readonly isDefault?: boolean;
 }

@@ -1,5 +1,7 @@
 import type { SettingValues } from '@shoal/common';
 import type { JSX } from 'preact';
+import { cluster } from '../../data/state/cluster.js';
+import { useStore } from '../../data/state/store.js';
 import { DialogButton } from '../../ui/dialog-button.js';
 import { Section } from '../../ui/page.js';
 import type { SettingField } from '../../ui/settings/setting-fields.js';
@@ -37,17 +39,25 @@ const fields: readonly SettingField[] = [
 /** Where backups go, and how often. */
 export function SchedulePanel({ view, save }: SettingsProps): JSX.Element {
   const { settings, fixed, defaults } = view;
-  const values = { ...defaults, ...settings, ...fixed };
-  const isOn = 'folder' in values || 's3' in values;
+  const isChosen = ['folder', 's3'].some((key) => key in settings || key in fixed);
+  const stored: SettingValues = { ...(!isChosen && { folder: 'backups' }), ...settings };
+  const isOffSite = useStore(cluster, ({ status }) => status?.backup?.destination?.startsWith('http'));
+  const { every: _, ...withoutInterval } = stored;
+  const values = { ...defaults, ...stored, ...fixed };
+  const isOn = values['every'] !== 'never';
   const open = fields.filter((field) => isOpen(view, field));
   return (
     <Section title="Schedule" class="maintenance">
       {isOn ? (
-        <SettingFacts values={values} fields={fields} isFixed={(field) => !isOpen(view, field)} />
+        <SettingFacts
+          values={isOffSite ? { ...values, folder: undefined } : values}
+          fields={fields}
+          isFixed={(field) => !isOpen(view, field)}
+        />
       ) : (
         <p class="muted">Backups aren’t scheduled.</p>
       )}
-      {values['folder'] === 'backups' && (
+      {isOn && !isOffSite && values['folder'] === 'backups' && (
         <p class="muted">
           These backups are lost with the controller’s disk. Copy them to another machine, or use a bucket.
         </p>
@@ -58,13 +68,17 @@ export function SchedulePanel({ view, save }: SettingsProps): JSX.Element {
             label={isOn ? 'Change the schedule' : 'Schedule backups'}
             title="Schedule backups"
             fields={open}
-            values={isOn ? settings : { ...settings, folder: 'backups' }}
+            values={isOn ? stored : withoutInterval}
             defaults={defaults}
             save={save}
           />
         )}
-        {('folder' in settings || 's3' in settings) && (
-          <DialogButton label="Turn off" subject="scheduled backups" submit={() => save({})}>
+        {isOn && !view.fixedKeys.includes('every') && (
+          <DialogButton
+            label="Turn off"
+            subject="scheduled backups"
+            submit={() => save({ ...settings, every: 'never' })}
+          >
             <p>The backups that were made stay where they are.</p>
           </DialogButton>
         )}

@@ -22,7 +22,12 @@ const steps = [
     title: 'Get a certificate',
     hint: 'Order, import or issue one for HTTPS',
   },
-  { name: 'backups', to: '/backups', title: 'Schedule backups', hint: 'Done after the first good backup' },
+  {
+    name: 'backups',
+    to: '/backups',
+    title: 'Send backups off-site',
+    hint: 'Use a bucket or a network file system',
+  },
   { name: 'alerts', to: '/alerts', title: 'Send alerts', hint: 'Add a receiver, such as a webhook' },
 ] as const;
 
@@ -71,7 +76,7 @@ function Steps({ services, onHide }: StepsProps): JSX.Element | null {
     hosts,
     service: services.some(({ members }) => (members['serving'] ?? 0) > 0),
     certificate: data[0].certificates.some(isValid),
-    backups: backup?.destination != null && backup.lastGoodAt !== null,
+    backups: backup?.leftHostAt != null,
     alerts: hasReceivers(data[1]),
   };
   if (steps.every(({ name }) => isDone[name])) return null;

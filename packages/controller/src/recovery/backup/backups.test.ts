@@ -6,7 +6,7 @@ import t, { type Test } from 'tap';
 import { putJson } from '../../base/store/json.js';
 import { keys } from '../../base/store/keys.js';
 import { readControllerConfig } from '../../config.js';
-import { admin } from '../../controller.test.support.js';
+import { admin, apply, ended, fixture, specOf, start } from '../../controller.test.support.js';
 import { backupWorld, day, fillDisk, smallDisk } from './backup.test.support.js';
 import { backupName } from './names.js';
 
@@ -19,8 +19,8 @@ async function scheduled(t: Test, elsewhere?: string) {
     world.now += ms;
     return backups.runIfDue();
   };
-  const start = world.now;
-  const days = async () => (await backups.list()).backups.map(({ createdAt }) => (createdAt - start) / day);
+  const first = world.now;
+  const days = async () => (await backups.list()).backups.map(({ createdAt }) => (createdAt - first) / day);
   return { world, backups, folder, after, days };
 }
 
@@ -101,11 +101,70 @@ t.test('a full disk costs no earlier backup', { skip: needs('mount') }, async (t
   await world.store.transact({ writes: [{ type: 'put', key: 'large', value: randomBytes(500_000) }] });
   const free = fillDisk(disk);
   await after(day);
-  t.match(backups.notices(), [{ code: 'backup-failed', text: /no space left/ }]);
+  t.match(backups.notices(), [
+    { code: 'backup-failed', text: /Not enough space .* 17 MiB needed, 0 MiB free/ },
+  ]);
   await free();
   t.equal((await readdir(disk)).length, 1);
   await after(day);
   t.same(await days(), [2, 0]);
+});
+
+t.test("a backup doesn't leave its disk nearly full", { skip: needs('mount') }, async (t) => {
+  const disk = smallDisk();
+  const { world, backups, after, days } = await scheduled(t, disk);
+  const writes = Array.from(
+    { length: 18 },
+    (_, at) => ({ type: 'put', key: `large/${at}`, value: randomBytes(500_000) }) as const,
+  );
+  for (const write of writes) await world.store.transact({ writes: [write] });
+  await after(day);
+  t.match(backups.notices(), [{ code: 'backup-failed', text: /Not enough space/ }]);
+  t.same(await days(), [0]);
+  t.equal((await readdir(disk)).length, 1);
+});
+
+t.test('without settings, daily backups begin with the first revision, and raise no notice', async (t) => {
+  const home = fixture(t);
+  const controller = await start(t, home);
+  const { backups } = controller.parts;
+  await backups.runIfDue();
+  const destination = join(home, 'data/backups');
+  t.has(backups.view(), { lastGoodAt: null, nextAt: null, destination, isDefault: true });
+  t.has(await backups.drill(), { outcome: 'not-tried' });
+  await apply(controller, specOf('one'));
+  await ended(controller, 1);
+  await backups.runIfDue();
+  t.equal(backups.view().nextAt, (backups.view().lastGoodAt ?? 0) + day);
+  t.equal((await readdir(destination)).length, 1);
+  t.same(backups.notices(), []);
+  t.has(await backups.drill(), { outcome: 'restored' });
+});
+
+t.test(
+  "the default folder gets a backup at once on another host, and isn't paused by a restore",
+  async (t) => {
+    const directory = t.testdir();
+    const world = await backupWorld(t, directory, {});
+    await (await world.start()).stop();
+    world.now += 1;
+    await (await world.start()).stop();
+    t.same(await readdir(join(directory, 'backups')), [backupName('c1', world.now - 1)]);
+    await rm(join(directory, 'backups'), { recursive: true });
+    await world.store.transact({
+      writes: [putJson(keys.restored, { at: world.now, by: 'ann', backupAt: 1 })],
+    });
+    const backups = await world.start();
+    t.same(await readdir(join(directory, 'backups')), [backupName('c1', world.now)]);
+    t.same(backups.notices(), []);
+  },
+);
+
+t.test('"every: never" turns the schedule off', async (t) => {
+  const { backup } = await readControllerConfig({ config: { backup: { every: 'never' } } });
+  const backups = await (await backupWorld(t, t.testdir(), backup)).start();
+  t.has(backups.view(), { lastGoodAt: null, nextAt: null, destination: null });
+  t.has(await backups.drill(), { outcome: 'not-tried', text: 'Backups are turned off' });
 });
 
 t.test("a backup without the secrets' key doesn't count", async (t) => {
@@ -119,9 +178,8 @@ t.test("a backup without the secrets' key doesn't count", async (t) => {
 });
 
 t.test('a download counts only once it is confirmed', async (t) => {
-  const world = await backupWorld(t, t.testdir(), {});
+  const world = await backupWorld(t, t.testdir(), { everyMs: Number.POSITIVE_INFINITY });
   const backups = await world.start();
-  await t.rejects(backups.create('ann'), { name: 'ShoalError', reason: 'backup-not-configured' });
   for await (const _ of backups.download(admin)) break;
   let sha256 = '';
   for await (const { backup } of backups.download(admin)) sha256 = backup?.sha256 ?? '';

@@ -1,4 +1,5 @@
 import {
+  type BackupFileView,
   type BackupStatusView,
   type BackupView,
   isDiskFull,
@@ -28,6 +29,7 @@ import { type NewBackup, storeBackup, streamBackup } from './new-backup.js';
 import type { OffSiteTarget } from './off-site.js';
 import { readClusterFiles, recordsOf } from './records.js';
 import {
+  awaitsConfirmation,
   type BackupFacts,
   type BackupFailure,
   type BackupState,
@@ -50,6 +52,8 @@ export interface BackupDeps {
   readonly isPaused?: () => boolean;
   /** A target replaces the configured destination. Default: there is none. */
   readonly findOffSite?: () => Promise<OffSiteTarget | undefined>;
+  /** Whether no revision has succeeded yet. Default: one has. */
+  readonly isNewCluster?: () => boolean;
   readonly logger: Logger;
   /** Wall clock, ms since the epoch. */
   readonly now: () => number;
@@ -65,7 +69,8 @@ export class Backups {
   readonly #stopping = new AbortController();
   /** Ends the requests to a destination that is being replaced. */
   #replacing = new AbortController();
-  #destination: Destination | undefined;
+  #destination: Destination;
+  #hasReadFolder = false;
   #offSite: OffSiteTarget | undefined;
   readonly #runs = new SerialQueue();
   readonly #keyUses = new SerialQueue();
@@ -113,7 +118,8 @@ export class Backups {
       destination: facts.destination,
       nextAt: nextBackupAt(facts),
       leftHostAt: facts.state.leftHostAt ?? null,
-      ...(facts.state.isRestored && facts.destination !== null && { isPaused: true }),
+      ...(awaitsConfirmation(facts) && { isPaused: true }),
+      ...(facts.isDefault && facts.destination !== null && { isDefault: true }),
     };
   }
 
@@ -128,6 +134,8 @@ export class Backups {
         this.#failed("The off-site bucket can't be used", error, true),
       );
       if (this.#deps.isPaused?.()) return;
+      // If the folder can't be read, the next backup reports that.
+      await this.#readDefaultFolder().catch(() => undefined);
       const facts = this.#facts();
       if (nextBackupAt(facts) === facts.now) await this.#run(null).catch(() => undefined);
     });
@@ -147,7 +155,7 @@ export class Backups {
   }
 
   async list(): Promise<OperationOutput<'backup.list'>> {
-    const destination = this.#configured();
+    const destination = this.#destination;
     const backups = (await destination.list()).flatMap(({ name, bytes }) => {
       const parsed = parseBackupName(name);
       return parsed === undefined ? [] : [{ ...parsed, bytes }];
@@ -201,7 +209,23 @@ export class Backups {
     this.#failure = undefined;
   }
 
-  #createDestination(): Destination | undefined {
+  async #newest(): Promise<BackupFileView | undefined> {
+    return (await this.list()).backups.find(({ clusterId }) => clusterId === this.#deps.cluster.id);
+  }
+
+  /** After a change of leader or a restore, the store describes another host's folder, or an earlier time. */
+  async #readDefaultFolder(): Promise<void> {
+    if (this.#hasReadFolder || !this.#facts().isDefault) return;
+    this.#hasReadFolder = true;
+    const since = (await this.#newest())?.createdAt;
+    this.#state = {
+      ...this.#state,
+      interval: since === undefined ? undefined : { since, destination: this.#destination.label },
+      ...(since !== undefined && { lastGoodAt: Math.max(since, this.#state.lastGoodAt ?? 0) }),
+    };
+  }
+
+  #createDestination(): Destination {
     const { config } = this.#deps;
     return createDestination(
       this.#offSite ? { ...config, backup: { ...config.backup, s3: this.#offSite.s3 } } : config,
@@ -211,12 +235,14 @@ export class Backups {
 
   #facts(): BackupFacts {
     const { config, now } = this.#deps;
-    const destination = this.#destination?.label ?? null;
+    const { folder, s3, everyMs } = config.backup;
     return {
       state: this.#state,
       failure: this.#failure,
-      destination,
-      everyMs: config.backup.everyMs,
+      destination: Number.isFinite(everyMs) ? this.#destination.label : null,
+      isDefault: (this.#offSite ?? folder ?? s3) === undefined,
+      isNewCluster: this.#deps.isNewCluster?.() ?? false,
+      everyMs,
       revision: this.#offSite?.revision,
       now: now(),
     };
@@ -224,13 +250,6 @@ export class Backups {
 
   #key(): Promise<BackupKey> {
     return this.#keyUses.run(() => ensureBackupKey(this.#deps.config.dataDir));
-  }
-
-  #configured(): Destination {
-    if (this.#destination !== undefined) return this.#destination;
-    throw new ShoalError('backup-not-configured', 'No folder or bucket for backups is configured', {
-      hint: 'Set backup.folder or backup.s3 in the console or in controller.yaml, or write a file: shoal backup --output FILE',
-    });
   }
 
   async #prepare(files: readonly UsedFile[] = []): Promise<NewBackup> {
@@ -254,7 +273,7 @@ export class Backups {
   }
 
   async #run(by: string | null): Promise<BackupView> {
-    const destination = this.#configured();
+    const destination = this.#destination;
     try {
       const offSite = this.#offSite;
       const files = (await offSite?.files()) ?? [];
@@ -264,11 +283,12 @@ export class Backups {
       const backup = await storeBackup(prepared, destination);
       const listed = Object.fromEntries(files.map(({ sha256 }) => [sha256, backup.createdAt]));
       const interval = { since: backup.createdAt, destination: destination.label };
+      const { isDefault } = this.#facts();
       this.#failure = undefined;
       await this.#succeeded(backup, by, {
-        usedKey: prepared.key.recipient,
         interval,
-        isRestored: false,
+        ...(!isDefault && { usedKey: prepared.key.recipient }),
+        ...((by !== null || !isDefault) && { isRestored: false }),
         ...(!(await destination.isLocal()) && { leftHostAt: backup.createdAt }),
         ...(offSite && { revision: offSite.revision, files: { ...this.#state.files, ...listed } }),
       });
@@ -288,9 +308,9 @@ export class Backups {
       ({ outcome: 'not-tried', text, backupAt: null, seconds: null }) as const;
     await this.#followOffSite();
     const destination = this.#destination;
-    if (destination === undefined) return notTried('Backups are turned off');
-    if (this.#state.isRestored) return notTried('Backups are paused since the restore');
-    const newest = (await this.list()).backups.find(({ clusterId }) => clusterId === cluster.id);
+    if (this.#facts().destination === null) return notTried('Backups are turned off');
+    if (awaitsConfirmation(this.#facts())) return notTried('Backups are paused since the restore');
+    const newest = await this.#newest();
     if (newest === undefined) {
       if (this.#state.interval?.destination !== destination.label) return notTried('There is no backup yet');
       throw new ShoalError('file-not-found', `The backups in ${destination.label} are gone`);
@@ -318,7 +338,10 @@ export class Backups {
     if (this.#stopping.signal.aborted || this.#replacing.signal.aborted)
       return { ...result, outcome: 'not-tried', text: 'The drill was interrupted' };
     if (isDiskFull(error)) return { ...result, outcome: 'no-room' };
-    await this.#save({ hasFailedDrill: true });
+    // A new backup is due at once. Only once, or repeated drills would push out the earlier days.
+    const { interval, hasFailedDrill } = this.#state;
+    if (!hasFailedDrill)
+      await this.#save({ hasFailedDrill: true, interval: interval && { ...interval, since: 0 } });
     return { ...result, outcome: 'failed' };
   }
 
@@ -331,7 +354,7 @@ export class Backups {
     const expired = expiredBackups(backups, good, keep, this.#state).filter(
       ({ createdAt }) => createdAt <= keptSince,
     );
-    const destination = this.#configured();
+    const destination = this.#destination;
     for (const { name } of expired) await destination.remove(name);
     if (this.#offSite === undefined) return;
     const { proved } = this.#state;
@@ -350,6 +373,7 @@ export class Backups {
   async #succeeded(backup: BackupView, by: string | null, change: BackupState): Promise<void> {
     await this.#save({ ...change, lastGoodAt: backup.createdAt });
     this.#deps.logger.info({ backup }, 'backup made and checked');
+    if (by === null && this.#facts().isDefault) return;
     this.#deps.timeline.add({ kind: 'backup', by, text: 'A backup was made and checked' });
   }
 

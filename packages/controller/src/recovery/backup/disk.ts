@@ -1,4 +1,4 @@
-import { type FileHandle, open } from 'node:fs/promises';
+import { type FileHandle, open, statfs } from 'node:fs/promises';
 import { diskSpace, keptFreeBytes, messageOf, ShoalError } from '@shoal/common';
 
 const mebibyte = 1024 * 1024;
@@ -15,6 +15,23 @@ export function checkSpace(directory: string, bytes: number, purpose: string): v
 export function checkSpare(directory: string, bytes: number, purpose: string): void {
   const space = diskSpace(directory);
   if (space !== undefined) requireFree(directory, bytes + keptFreeBytes(space), space.freeBytes, purpose);
+}
+
+/** Passes on the parts of a file for as long as they leave `checkSpare`'s reserve free. */
+export async function* whileSpare(
+  directory: string,
+  parts: AsyncIterable<Uint8Array>,
+  purpose: string,
+): AsyncGenerator<Uint8Array> {
+  // Not `diskSpace`: a network file system that hangs must not block the event loop.
+  const { blocks, bavail, bsize } = await statfs(directory);
+  const space = { totalBytes: blocks * bsize, freeBytes: bavail * bsize };
+  let needed = keptFreeBytes(space);
+  for await (const part of parts) {
+    needed += part.length;
+    if (blocks > 0) requireFree(directory, needed, space.freeBytes, purpose);
+    yield part;
+  }
 }
 
 function requireFree(directory: string, needed: number, free: number, purpose: string): void {

@@ -83,6 +83,7 @@ export const backups = feature({
       ...deps,
       config: { ...deps.config, ...stored },
       findOffSite: followOffSite(deps),
+      isNewCluster: () => deps.rollouts.versions.lastSuccess === 0,
     });
     return {
       parts: { backups },

@@ -2,7 +2,7 @@ import { mkdir, rm, stat, statfs } from 'node:fs/promises';
 import { join } from 'node:path';
 import { listIfExists, messageOf, ShoalError, writeFileAtomic } from '@shoal/common';
 import type { Destination } from './destination.js';
-import { openToRead } from './disk.js';
+import { openToRead, whileSpare } from './disk.js';
 import { parseBackupName } from './names.js';
 
 /** NFS, CIFS, SMB2, Ceph, FUSE, 9P, Lustre, GFS2 and OCFS2, as statfs(2) reports them. Nodes have them in kit_storage.py. */
@@ -39,7 +39,7 @@ export function folderDestination(folder: string): Destination {
       explained(async () => {
         await mkdir(folder, { recursive: true, mode: 0o700 });
         await removeUnfinished(folder, name);
-        await writeFileAtomic(join(folder, name), bytes);
+        await writeFileAtomic(join(folder, name), whileSpare(folder, bytes, 'store a backup'));
       }),
     async *read(name) {
       yield* (await openToRead(join(folder, name))).createReadStream();

@@ -16,8 +16,8 @@ export interface BackupState {
   /** The last drill found its backup unusable. */
   readonly hasFailedDrill?: boolean;
   /** When the current interval began, and for which destination. */
-  readonly interval?: { readonly since: number; readonly destination: string };
-  /** The public key of the last good backup. */
+  readonly interval?: { readonly since: number; readonly destination: string } | undefined;
+  /** The public key of the last good backup, except those in the default folder, which are lost with the key. */
   readonly usedKey?: string;
   /** The public key that was exported last. */
   readonly savedKey?: string;
@@ -35,7 +35,12 @@ export interface BackupFailure {
 export interface BackupFacts {
   readonly state: BackupState;
   readonly failure: BackupFailure | undefined;
+  /** Null: there is no schedule. */
   readonly destination: string | null;
+  /** Nobody chose the destination. */
+  readonly isDefault: boolean;
+  /** No revision has succeeded yet. */
+  readonly isNewCluster: boolean;
   readonly everyMs: number;
   /** The running revision, if backups go off-site. A new one can bring keys and uploads that a recovery needs. */
   readonly revision?: number | undefined;
@@ -44,16 +49,18 @@ export interface BackupFacts {
 
 const retryMs = 600_000;
 
-/** When the next backup is due; null without a schedule, and after a restore. Times in the future are from a wrong clock. */
-export function nextBackupAt({
-  state: { interval, isRestored, revision: saved },
-  revision,
-  failure,
-  destination,
-  everyMs,
-  now,
-}: BackupFacts): number | null {
-  if (destination === null || isRestored) return null;
+/** Restored data may be a test, so it stays out of a destination that the original may use. The default folder is its own. */
+export function awaitsConfirmation({ state, destination, isDefault }: BackupFacts): boolean {
+  return state.isRestored === true && destination !== null && !isDefault;
+}
+
+/** When the next backup is due; null if none is planned. Times in the future are from a wrong clock. */
+export function nextBackupAt(facts: BackupFacts): number | null {
+  const { state, revision, failure, destination, everyMs, now } = facts;
+  const { interval, revision: saved } = state;
+  if (destination === null || awaitsConfirmation(facts)) return null;
+  // The only backup of the first day would be empty.
+  if (facts.isDefault && facts.isNewCluster && state.lastGoodAt === undefined) return null;
   const waitMs = revision === undefined || revision === saved ? everyMs : Math.min(retryMs, everyMs);
   const due = interval?.destination === destination && interval.since <= now ? interval.since + waitMs : now;
   const retryAt = failure?.retry && failure.at <= now ? failure.at + Math.min(retryMs, everyMs) : undefined;
@@ -78,12 +85,13 @@ export function expiredBackups(
 }
 
 /** What needs attention. */
-export function backupNotices({ state, failure, destination, everyMs, now }: BackupFacts): Notice[] {
+export function backupNotices(facts: BackupFacts): Notice[] {
+  const { state, failure, destination, everyMs, now } = facts;
   const subject = { kind: 'controller', name: '' } as const;
   const actions = [{ code: 'back-up', text: 'Back up now', command: 'shoal backup', link: '/backups' }];
   const notices: Notice[] = [];
   const ageMs = now - (state.lastGoodAt ?? now);
-  if (state.isRestored && destination !== null) {
+  if (awaitsConfirmation(facts)) {
     const text =
       'Scheduled backups of the controller are paused since its restore. If its data is right, make a backup';
     notices.push(createNotice({ code: 'backups-paused', subject, text, actions }));
@@ -92,7 +100,7 @@ export function backupNotices({ state, failure, destination, everyMs, now }: Bac
     notices.push(
       createNotice({ code: 'backup-failed', subject, text: failure.text, at: failure.at, actions }),
     );
-  } else if (destination !== null && !state.isRestored && ageMs > 2 * everyMs) {
+  } else if (destination !== null && !awaitsConfirmation(facts) && ageMs > 2 * everyMs) {
     const text = `The last good backup is ${lengthOfTime(ageMs)} old`;
     notices.push(createNotice({ code: 'backup-overdue', subject, text, actions }));
   }

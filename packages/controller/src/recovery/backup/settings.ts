@@ -1,6 +1,7 @@
 import { join } from 'node:path';
 import {
-  durationSchema,
+  durationExpected,
+  durationPattern,
   type JsonSchema,
   parseDuration,
   type SettingValues,
@@ -29,9 +30,15 @@ export interface BackupFile {
   readonly keep: number;
 }
 
-/** Backups are scheduled if `folder` or `s3` is set. */
+/** Without `folder` and `s3`, backups go to `defaultFolder`. */
 export interface BackupSettings extends Omit<BackupFile, 'every'> {
+  /** Infinite: there is no schedule. */
   readonly everyMs: number;
+}
+
+/** The one folder that every controller can write to, also in its sandbox. */
+export function defaultFolder(dataDir: string): string {
+  return join(dataDir, 'backups');
 }
 
 const path = { type: 'string', pattern: '^/', expected: 'an absolute path' };
@@ -58,7 +65,11 @@ const backupSchema: JsonSchema = {
         secretKeyFile: path,
       },
     },
-    every: durationSchema,
+    every: {
+      type: 'string',
+      pattern: `${durationPattern}|^never$`,
+      expected: `${durationExpected}, or never`,
+    },
     keep: { type: 'integer', minimum: 1, maximum: 10_000 },
   },
 };
@@ -71,7 +82,7 @@ export function readBackupSettings({ every, ...rest }: BackupFile): BackupSettin
   if (rest.folder !== undefined && rest.s3 !== undefined) {
     throw new ShoalError('config-invalid', 'backup: expected either folder or s3, found both');
   }
-  const everyMs = parseDuration(every);
+  const everyMs = every === 'never' ? Number.POSITIVE_INFINITY : parseDuration(every);
   if (everyMs < 60_000) {
     throw new ShoalError(
       'controller-setting-too-small',
@@ -87,7 +98,7 @@ export function readBackupSettings({ every, ...rest }: BackupFile): BackupSettin
  */
 export function resolveFolder(values: SettingValues, dataDir: string): SettingValues {
   const { folder } = values;
-  if (folder === 'backups') return { ...values, folder: join(dataDir, folder) };
+  if (folder === 'backups') return { ...values, folder: defaultFolder(dataDir) };
   if (folder === undefined || folder === '/var/backups/shoal') return values;
   throw new ShoalError(
     'setting-names-path',
@@ -108,5 +119,5 @@ export const backupSection: Section<{ readonly backup: BackupFile }, { readonly 
   schema: { backup: backupSchema },
   defaults: { backup: backupDefaults },
   read: ({ backup }) => ({ backup: readBackupSettings(backup) }),
-  shared: ({ backup }) => ({ 'backup.every': backup.everyMs }),
+  shared: ({ backup }) => ({ 'backup.every': Number.isFinite(backup.everyMs) ? backup.everyMs : 'never' }),
 };

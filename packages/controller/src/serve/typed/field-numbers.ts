@@ -106,7 +106,7 @@ export const fieldNumbers: FieldNumbers = {
   'Backend.State': 'down draining unknown up',
   'Backup': 'cluster_id cluster_name created_at version revision nodes secrets records name bytes sha256',
   'BackupFile': 'name cluster_id created_at bytes',
-  'BackupStatus': 'last_good_at destination next_at left_host_at is_paused',
+  'BackupStatus': 'last_good_at destination next_at left_host_at is_paused is_default',
   'BackupsConfirmRequest': 'sha256',
   'BackupsDownloadResponse': 'data backup',
   'BackupsKeyResponse': 'key',

@@ -670,8 +670,6 @@ export const controllerReasons = {
   'backup-key-invalid': 'invalid_input',
   /** The backup was made with another key. */
   'backup-key-wrong': 'permission_denied',
-  /** Neither `backup.folder` nor `backup.s3` is set. */
-  'backup-not-configured': 'failed_precondition',
   /** The controller can't use the folder for backups. */
   'backup-folder-unusable': 'failed_precondition',
   /** The S3 server refused the request. Check the bucket, region and keys in `backup.s3`. */

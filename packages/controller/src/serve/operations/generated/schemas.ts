@@ -531,6 +531,11 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
         type: 'boolean',
         description: "The schedule waits for a confirmation after a restore. Absent: it doesn't.",
       },
+      isDefault: {
+        type: 'boolean',
+        description:
+          "No destination is set, so backups go to a folder in the controller's data directory. Absent: one is set.",
+      },
     },
     required: ['lastGoodAt', 'destination', 'nextAt'],
     additionalProperties: false,
