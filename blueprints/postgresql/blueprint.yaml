@@ -194,6 +194,7 @@ variables:
   config: /etc/shoal-postgresql/{{ service.name }}
   program: "{{ config }}/program"
   home: /var/lib/postgresql/shoal-{{ service.name }}
+  localRepository: /var/backups/shoal-postgresql/{{ service.name }}
   host: "{% if node.address contains ':' %}[{{ node.address }}]{% else %}{{ node.address }}{% endif %}"
   listenAddress: "{{ node.listenAddress }}"
   listenHost: "{% if listenAddress contains ':' %}[{{ listenAddress }}]{% else %}{{ listenAddress }}{% endif %}"
@@ -211,14 +212,14 @@ steps:
   #program revocation.py ledger.py provision.py extensions.py logins.py fence.py patroni_hooks.py placement.py
   #program judge.py host.py api.py database.py backups.py first_data.py membership.py switchover.py
   #program end_of_life.py
-  #program backup_job.py backup_rules.py kit_storage.py
+  #program backup_job.py backup_rules.py backup_room.py local_repository.py contents.py kit_storage.py copy_place.py
   #program sql_script.py dump_formats.py dump_loader.py private_server.py restore_database.py dumps.py
   #program upgrade_rules.py upgrade_data.py upgrade_checks.py upgrade_job.py upgrade.py
   #program lineage.py diverged.py generations.py force_quorum.py
   #program kit_disk.py stalls.py watchdog.py tcp_table.py lost_clients.py
   #program sizing.py wal_retention.py scram.py passwords.py lower_limit.py
   #program postmaster.py reverts.py etcd_process.py monitor.py serve.py start.py commands.py main.py
-  #helper peer_name.py
+  #helper peer_name.py copy_units.py copy_server.py copy_fetch.py
   - { id: command, type: file, path: "{{ command }}", template: command.sh.liquid, mode: "0755" }
   - id: rewind
     type: file

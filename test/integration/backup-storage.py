@@ -4,7 +4,7 @@ import tempfile
 import unittest
 from pathlib import Path
 
-from backup_rules import is_held, stanzas_of
+from backup_rules import emptied, filled_after, is_held, misses_timelines, reserve, stanzas_of
 from kit_backups import Backups
 from kit_host import Refused
 from kit_restore import first_backup
@@ -46,6 +46,23 @@ class Restore(unittest.TestCase):
         self.assertTrue(is_held(200, stanzas))
         self.assertFalse(is_held(100, stanzas))
         self.assertFalse(is_held(200, []))
+
+
+class LocalRepository(unittest.TestCase):
+    def test_a_backup_is_outdated_once_another_node_was_the_primary(self):
+        self.assertFalse(misses_timelines(1, 1, []))
+        self.assertFalse(misses_timelines(1, 3, [2]), "two restarts of the same primary")
+        self.assertTrue(misses_timelines(1, 3, [3]), "there and back")
+        self.assertTrue(misses_timelines(4, 2, [2, 3, 4]), "a reverted disk")
+
+    def test_backups_stop_before_the_service_warns_about_its_disk(self):
+        self.assertEqual([reserve(size << 30) >> 30 for size in (20, 1000)], [2, 52])
+
+    def test_a_database_is_emptied_until_it_has_rows_again_but_a_queue_never_is(self):
+        filled = filled_after([], {"shop": "lasting", "jobs": "transient", "new": "empty"})
+        empty = dict.fromkeys(("shop", "jobs", "new"), "empty")
+        self.assertEqual(emptied(filled_after(filled, empty), empty), ["shop"])
+        self.assertEqual(filled_after(filled, {"jobs": "empty"}), [], "it has left the spec")
 
 
 unittest.main()

@@ -21,6 +21,7 @@ class CutOff(unittest.TestCase):
         closed.bind(("127.0.0.1", 0))
         address, port = closed.getsockname()
         settings = {"service": "db", "node": "b", "isVoter": False, "home": str(root), "failoverAfter": "9s"}
+        settings |= {"localRepository": str(root / "backups")}
         settings |= dict.fromkeys(("address", "listenAddress"), address)
         settings |= dict.fromkeys(("port", "etcdPort", "healthPort"), port)
         (root / "settings.json").write_text(json.dumps(settings))

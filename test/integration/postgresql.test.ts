@@ -44,7 +44,7 @@ t.test('mistakes in the spec are refused', async (t) => {
     checked('[a]', `databases: { ${'a'.repeat(62)}: { password: x, secondPassword: y } }`),
     /up to 61 characters/,
   );
-  await t.rejects(checked('[a]', 'restore: { service: old }'), /needs service and repository/);
+  await t.rejects(checked('[a]', 'restore: { repository: { path: /a } }'), /restore: needs service/);
   await t.rejects(checked('[a]', 'majorVersion: 14'), /majorVersion/);
 });
 

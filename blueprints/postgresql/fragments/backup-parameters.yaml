@@ -25,13 +25,13 @@ backupRepository:
   examples: [{ path: /mnt/backups }]
   description: >-
     Backup storage that all nodes can reach, as pgBackRest's repository options without the prefix repo-. If empty,
-    no backups are made
+    the primary keeps the backups on its own host, in /var/backups/shoal-postgresql/SERVICE
 backupEvery:
   type: string
-  pattern: "^[1-9][0-9]{0,3}[mhd]$"
-  expected: minutes, hours or days, such as 12h
+  pattern: "^([1-9][0-9]{0,3}[mhd]|never)$"
+  expected: minutes, hours or days, such as 12h, or never
   default: 1d
-  description: Time between scheduled backups. Needs backupRepository
+  description: Time between scheduled backups. With never, the service makes no backups and archives no WAL
 fullBackupEvery:
   type: string
   pattern: "^[1-9][0-9]{0,3}[mhd]$"

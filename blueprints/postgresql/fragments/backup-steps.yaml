@@ -1,3 +1,13 @@
+- { id: local-repositories, type: directory, path: /var/backups/shoal-postgresql }
+- {
+    id: local-repository,
+    type: directory,
+    path: "{{ localRepository }}",
+    owner: postgres,
+    group: postgres,
+    mode: "0700",
+  }
+- { id: copies, type: directory, path: "{{ home }}/copies", owner: postgres, group: postgres, mode: "0700" }
 - {
     id: backup,
     type: file,

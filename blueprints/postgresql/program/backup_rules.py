@@ -1,10 +1,14 @@
 """Decisions about a service's backups. Nothing here reads a clock, a file or the network."""
 
 import re
-from collections.abc import Collection
+from collections.abc import Collection, Mapping
+from typing import Literal
 
 # WAL is normally archived within seconds.
 WAL_LATE_SECONDS = 180
+
+# Of a database. "transient": it only has rows in tables that lose most of them again, as a queue does.
+Contents = Literal["empty", "transient", "lasting"]
 
 
 def stanzas_of(service: str, names: Collection[str]) -> dict[int, str]:
@@ -31,3 +35,29 @@ def archive_warning(is_failing: bool, waiting_seconds: float, has_gap: bool) -> 
     if waiting_seconds > WAL_LATE_SECONDS:
         return "WAL has waited for the backup repository for over 3 minutes"
     return None
+
+
+def reserve(total: int) -> int:
+    """The bytes of a disk that backups and copies leave free. Below 5 %, the service warns about its disk."""
+    return total // 20 + min(total // 20, 2 * 2**30)
+
+
+def misses_timelines(backed_up: int, current: int, archived: Collection[int]) -> bool:
+    """Whether another node was the primary since the backup. `archived`: the timelines that began here."""
+    return current < backed_up or any(one not in archived for one in range(backed_up + 1, current))
+
+
+def filled_after(before: Collection[str], found: Mapping[str, Contents]) -> list[str]:
+    """The databases that should have rows."""
+    return [name for name, one in found.items() if one == "lasting" or (one == "empty" and name in before)]
+
+
+def emptied(filled: Collection[str], found: Mapping[str, Contents]) -> list[str]:
+    return [name for name, one in found.items() if one == "empty" and name in filled]
+
+
+def emptied_problem(service: str, names: Collection[str]) -> str:
+    return (
+        f"The database {', '.join(names)} had rows, but has none now, so older backups are kept. "
+        f"Restore it, or accept that: shoal service run {service} drill accept-empty"
+    )

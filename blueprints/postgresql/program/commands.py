@@ -81,9 +81,10 @@ def list_backups(as_json: bool) -> None:
     rows = [
         {
             "backup": backup["label"],
-            "type": backup["type"],
+            "type": backup["type"] + (" (damaged)" if backup.get("error") and not as_json else ""),
             "finished": datetime.fromtimestamp(backup["timestamp"]["stop"], timezone.utc).isoformat(),
             "bytes": backup["info"]["repository"]["delta"],
+            **({"isDamaged": bool(backup.get("error"))} if as_json else {}),
         }
         for backup in backups.stored()
     ]
@@ -99,7 +100,10 @@ def back_up(is_full: bool) -> None:
         raise Refused(f"{host.NAME} is a replica. Run this on the primary; see: {host.COMMAND} status")
     print("Making a backup ...", flush=True)
     backups.make("full" if is_full else "incr")
-    print(f"Made the backup {backups.stored()[-1]['label']}.")
+    made = backups.stored()[-1]
+    if made.get("error"):
+        raise Refused(f"The backup {made['label']} has a damaged page, so older backups are kept. {backups.damaged_files(made)}")
+    print(f"Made the backup {made['label']}.")
 
 
 def start_afresh() -> None:

@@ -47,11 +47,12 @@ def login(address: str) -> dict[str, Any]:
 class Server:
     """One server. The connection is kept until it fails. Not for several threads."""
 
-    def __init__(self, name: str = host.NAME, address: str | None = None, patience: float = TIMEOUT_SECONDS, database: str = "postgres") -> None:
+    def __init__(self, name: str = host.NAME, address: str | None = None, patience: float = TIMEOUT_SECONDS, database: str = "postgres", sockets: str = "/run/postgresql") -> None:
         self.name = name
         self.address = address
         self._patience = patience
         self._database = database
+        self._sockets = sockets
         self._connection: Connection | None = None
 
     def query(self, statement: Any, *values: Any) -> list[tuple[Any, ...]]:
@@ -107,7 +108,7 @@ class Server:
 
     def _connect(self) -> Connection:
         if self._connection is None:
-            local = {"host": "/run/postgresql", "port": host.settings["port"], "user": "postgres"}
+            local = {"host": self._sockets, "port": host.settings["port"], "user": "postgres"}
             where = local if self.address is None else login(self.address) | {"password": host.state()["password"]}
             # Its writes must not wait for a replica that stands still.
             options = "-c synchronous_commit=local -c default_transaction_read_only=off"

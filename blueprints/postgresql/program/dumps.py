@@ -94,4 +94,5 @@ def export_dump(database: str, is_plain: bool) -> None:
         "--format=" + ("plain" if is_plain else "custom"),
     ]
     # As an argument, the name could be a connection string.
-    os.execve(host.programs() / "pg_dump", ["pg_dump", *options], {"PGDATABASE": database})
+    program = host.programs() / "pg_dump"
+    os.execve(program, [program, *options], {"PGDATABASE": database})

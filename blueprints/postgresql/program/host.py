@@ -55,6 +55,7 @@ def state() -> dict[str, Any]:
     configured: the shared settings that it published last; peers: the nodes in the spec when it last tidied up;
     version: the major version of the service's data; marks and sent: see reverts.py; etcdProblem, patroniProblem: why that doesn't run;
     backupsSince: when the data was restored, or created in spite of backups; see backups.stanza;
+    archivedElsewhere: whether WAL has bypassed the local repository since its last backup;
     databases, formerDatabases and isRollback: see provision.py; provided: the databases that it gave to the primary last.
     """
     try:

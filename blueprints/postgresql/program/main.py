@@ -84,6 +84,10 @@ def parser() -> ArgumentParser:
     disable.add_argument("database", help="the removed database")
     rebuild = command("rebuild", "Replace this replica's data with a new copy", lambda _: commands.rebuild())
     rebuild.add_argument("--yes", action="store_true", required=True, help="confirm that this node's data is deleted")
+    # The shell script passes these to copy_units.py.
+    command("drill", "Restore the newest backup into a sealed copy, and check it", None)
+    command("copy", "Start a sealed copy for an hour", None)
+    command("drop-copy", "Delete a sealed copy", None)
     dumps.add_commands(command)
     upgrade.add_commands(command)
     for one in (status, listing):

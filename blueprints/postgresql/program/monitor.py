@@ -5,6 +5,7 @@ import time
 from collections.abc import Callable
 from threading import Thread
 
+import copy_place
 import diverged
 import end_of_life
 import generations
@@ -64,7 +65,7 @@ class Monitor:
         self.warnings: list[str] = []
         self.figures: dict[str, float] = {}
         self._upgrade = upgrade_job.UpgradeJob(self.is_primary)
-        self._backups = BackupJob(lambda: self.is_primary() and not self._upgrade.is_closed, self.figures)
+        self._backups = BackupJob(lambda: self.is_primary() and not self._upgrade.is_closed, lambda: self._primary, self.figures)
         self._local, self._admin, self._inspector = Server(), Server(), Server()
         self._remote: dict[tuple[str, str], Server] = {}
         self._primary = ""
@@ -103,6 +104,7 @@ class Monitor:
             ("databases", 0.5, self._provide),
             ("backup", 5, self._backups.back_up),
             ("the WAL archive", 5, self._backups.inspect),
+            ("copies", 10, copy_place.delete_leftovers),
         ]
         for job in jobs if host.IS_VOTER else jobs + data_jobs:
             Thread(target=self._repeat, args=job, daemon=True).start()

@@ -1,5 +1,6 @@
 """A PostgreSQL server beside the service's, which neither clients nor the monitor can reach."""
 
+import re
 import signal
 import subprocess
 import time
@@ -12,10 +13,13 @@ from judge import Refused
 
 SOCKET_FOLDER = host.HOME
 PORT = 5432
+# For a copy of the service's data. It must accept whatever the original has.
+SCRATCH = ["archive_mode=off", "autovacuum=off", "max_logical_replication_workers=0"]
+SCRATCH += ["max_prepared_transactions=100", "wal_level=logical", "dynamic_shared_memory_type=sysv"]
 
 
-def client_options(port: int = PORT) -> list[str]:
-    return [f"--host={SOCKET_FOLDER}", f"--port={port}", "--username=postgres"]
+def client_options(port: int = PORT, folder: Path = SOCKET_FOLDER) -> list[str]:
+    return [f"--host={folder}", f"--port={port}", "--username=postgres"]
 
 
 def version_of(data: Path) -> int:
@@ -41,27 +45,38 @@ def ask(data: Path, statement: str, database: str = "postgres", port: int = PORT
     return str(host.run(*command, env={"PGDATABASE": database, "PGOPTIONS": options}))
 
 
+def start_problem(log: Path) -> str:
+    lines = log.read_text(errors="replace").splitlines()
+    fatal = [line for line in lines if "FATAL" in line and "database system is" not in line]
+    # Those of pgBackRest, which gets the WAL.
+    errors = [line.partition("ERROR: ")[2] for line in lines if "ERROR: [" in line]
+    cause = ": ".join([*(line.partition("FATAL:")[2].strip() for line in fatal[-1:]), *errors[:1]])
+    if re.search("recovery ended before|could not (locate|restore)|WAL ends before", cause):
+        return f"WAL is missing or damaged ({cause})"
+    return f"PostgreSQL didn't start: {cause or ''.join(lines[-1:])}"
+
+
 @contextmanager
-def running(data: Path, *settings: str, port: int = PORT) -> Iterator[None]:
-    """From the end of its recovery. It is shut down cleanly."""
+def running(
+    data: Path, *settings: str, port: int = PORT, folder: Path = SOCKET_FOLDER
+) -> Iterator["subprocess.Popen[bytes]"]:
+    """From the end of its recovery. It is shut down cleanly. `folder`: for its socket."""
     programs, log = programs_for(data), data.with_name(f"{data.name}.log")
-    options = ["listen_addresses=", f"unix_socket_directories={SOCKET_FOLDER}", f"port={port}", "ssl=off"]
+    options = ["listen_addresses=", f"unix_socket_directories={folder}", f"port={port}", "ssl=off"]
     options += [f"hba_file={data}/pg_hba.conf", f"ident_file={data}/pg_ident.conf", "logging_collector=off"]
     options += ["hot_standby=off", "synchronous_standby_names=", "archive_command=", *settings]
     # After a boot, other processes can have the IDs in these.
-    for lock in (data / "postmaster.pid", SOCKET_FOLDER / f".s.PGSQL.{port}.lock"):
+    for lock in (data / "postmaster.pid", folder / f".s.PGSQL.{port}.lock"):
         lock.unlink(missing_ok=True)
     with open(log, "w") as output:
         command = [str(programs / "postgres"), "-D", str(data), *(f"--{one}" for one in options)]
         server = subprocess.Popen(command, stdout=output, stderr=output)
     try:
-        while subprocess.run([programs / "pg_isready", "--quiet", *client_options(port)]).returncode != 0:
+        while subprocess.run([programs / "pg_isready", "--quiet", *client_options(port, folder)]).returncode:
             if server.poll() is not None:
-                lines = log.read_text(errors="replace").splitlines()
-                fatal = [line for line in lines if "FATAL" in line and "database system is" not in line]
-                raise Refused(f"PostgreSQL didn't start: {(fatal or [f'see {log}'])[-1]}")
+                raise Refused(start_problem(log))
             time.sleep(0.3)
-        yield
+        yield server
     finally:
         server.send_signal(signal.SIGINT)
         server.wait()

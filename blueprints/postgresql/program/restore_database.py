@@ -10,6 +10,7 @@ import sys
 import time
 from contextlib import closing, suppress
 from datetime import datetime, timezone
+from pathlib import Path
 from typing import IO, Any, cast
 
 from psycopg2 import sql
@@ -17,6 +18,7 @@ from psycopg2 import sql
 import backups
 import dump_loader
 import host
+import local_repository
 import private_server
 import switchover
 from database import Server
@@ -70,14 +72,7 @@ def restore(server: Server, database: str, name: str, until: str) -> None:
             require_space(backup["info"]["size"])
             archive_until_now(server)
             print(f"Restoring the backup {backup['label']} ...", flush=True)
-            options = [
-                f"--set={backup['label']}",
-                "--type=time",
-                f"--target={target}",
-                "--target-action=promote",
-            ]
-            options += [f"--pg1-path={SCRATCH}", f"--tablespace-map-all={SCRATCH}/tablespaces"]
-            backups.run(backups.OWN, f"--stanza={stanza}", *options, "restore")
+            fetch_scratch(stanza, backup["label"], SCRATCH, "--type=time", f"--target={target}")
             copy_from_scratch(server, database)
             names = sql.Identifier(UNFINISHED), sql.Identifier(name)
             rename = "alter role {0} nologin password null; alter role {0} rename to {1};"
@@ -94,7 +89,10 @@ def backup_before(target: str, timestamp: float) -> tuple[str, dict[str, Any]]:
     stanza = stanza_at(host.SERVICE, backups.stanzas(backups.OWN, host.SERVICE).values(), target)
     earlier = [one for one in backups.listed(backups.OWN, stanza) if one["timestamp"]["stop"] < timestamp]
     if not earlier:
-        raise Refused(f"No backup is old enough for that time. See: shoal service run {host.SERVICE} backups")
+        others = ". Former primaries have their own" if local_repository.is_used() else ""
+        raise Refused(
+            f"No backup is old enough for that time{others}. See: shoal service run {host.SERVICE} backups"
+        )
     return stanza, earlier[-1]
 
 
@@ -116,12 +114,18 @@ def archive_until_now(server: Server) -> None:
         raise Refused("The newest WAL doesn't reach the backup repository")
 
 
-def copy_from_scratch(server: Server, database: str) -> None:
+def fetch_scratch(stanza: str, label: str, data: Path, *target: str) -> None:
+    """Restores the files of a backup. Its server replays the archive up to the target when it starts."""
+    options = [f"--set={label}", *target, "--target-action=promote"]
+    options += [f"--pg1-path={data}", f"--tablespace-map-all={data}/tablespaces"]
+    backups.run(backups.OWN, f"--stanza={stanza}", *options, "restore")
     # The configuration in a backup is that of a running node.
-    (SCRATCH / "postgresql.conf").write_text("")
-    (SCRATCH / "pg_hba.conf").write_text("local all postgres peer\n")
-    settings = ["archive_mode=off", "fsync=off", "autovacuum=off", "max_logical_replication_workers=0"]
-    settings += ["shared_preload_libraries=", "max_prepared_transactions=100", "wal_level=logical"]
+    (data / "postgresql.conf").write_text("")
+    (data / "pg_hba.conf").write_text("local all postgres peer\n")
+
+
+def copy_from_scratch(server: Server, database: str) -> None:
+    settings = [*private_server.SCRATCH, "fsync=off", "shared_preload_libraries="]
     with private_server.running(SCRATCH, *settings, port=PORT):
         if database not in private_server.ask(SCRATCH, "select datname from pg_database", port=PORT).split(
             "\0"

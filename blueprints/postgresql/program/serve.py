@@ -8,6 +8,7 @@ import threading
 import time
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 
+import copy_place
 import generations
 import host
 import reverts
@@ -89,6 +90,13 @@ def serve() -> None:
                 self.send_header("Shoal-Warning", header("; ".join(monitor.warnings)))
             self.end_headers()
             self.wfile.write(f"{text.strip()}\n".encode())
+
+        def do_CONNECT(self) -> None:
+            copy = copy_place.enter(self.path.removeprefix("/copy/")) if self.path.startswith("/copy/") else None
+            self.send_response(404 if copy is None else 200)
+            self.end_headers()
+            if copy is not None:
+                copy_place.relay(self.connection, self.rfile.read1, copy)
 
         def log_message(self, *_: object) -> None:
             pass

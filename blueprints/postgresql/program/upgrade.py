@@ -65,7 +65,7 @@ def upgrade(version: int, is_confirmed: bool) -> int:
     size = upgrade_checks.check(server, version)
     say(f"All checks have passed for PostgreSQL {former} to {version}, with {size >> 20} MiB of data.")
     if not host.settings["hasBackups"]:
-        say("The service has no backupRepository, so no backup is made.")
+        say("The service's backups are turned off, so none is made.")
     if not is_confirmed:
         return ASKS
     back_up()
