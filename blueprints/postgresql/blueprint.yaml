@@ -58,11 +58,11 @@ parameters:
           maxItems: 50
           items:
             type: string
-            pattern: "^[a-z][a-z0-9_-]{0,62}$"
-            expected: an extension's name, such as pg_trgm
+            pattern: "^((?!pg_)[a-z_][a-z0-9_]{0,62}[.])?[a-z][a-z0-9_-]{0,62}$"
+            expected: an extension's name, such as pg_trgm, or SCHEMA.NAME
           description: >-
-            PostgreSQL extensions to create in the database, with their dependencies. Removing one from the list
-            doesn't drop it
+            PostgreSQL extensions to create in the database, with their dependencies. SCHEMA.NAME puts one into
+            that schema. Removing one from the list doesn't drop it
         maxConnections:
           type: integer
           minimum: 0

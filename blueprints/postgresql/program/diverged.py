@@ -1,15 +1,23 @@
-"""Keeps data that a newer generation doesn't have. Patroni would rewind it."""
+"""Keeps data that a newer generation, or a primary after a manual failover, doesn't have. Patroni would rewind it."""
 
 import re
+import shutil
 import subprocess
 import time
 from collections.abc import Mapping
-from contextlib import closing
+from contextlib import closing, suppress
+from pathlib import Path
 
+import backup_room
 import first_data
 import host
+from api import Etcd
 from database import Server
+from judge import Refused
 from lineage import bytes_of, shared_until
+
+# In etcd, before a node's name: it may have confirmed writes that a manual failover has left behind.
+LEFT_BEHIND = "shoal-left-behind/"
 
 
 def timeline() -> int:
@@ -32,8 +40,35 @@ def is_contained(primary: Server, fork: Mapping[str, int]) -> bool:
     return re.search("could not find (a valid record|file)", dump.stderr) is not None
 
 
+def new_place() -> Path:
+    return host.HOME / time.strftime("diverged-%Y%m%d-%H%M%S", time.gmtime())
+
+
+def keep_before_rewind() -> None:
+    """Raises Refused if there is no room for the copy. After an automatic failover, no confirmed write is at stake."""
+    with suppress(Refused):
+        if not Etcd().get(LEFT_BEHIND + host.NAME):
+            return
+    partial, size = host.HOME / "diverged.partial", int(host.run("du", "-sb", host.DATA).split()[0])
+    shutil.rmtree(partial, ignore_errors=True)
+    try:
+        with backup_room.limited("the writes that the failover has left behind", host.HOME, size):
+            host.run("cp", "--archive", "--reflink=auto", host.DATA, partial)
+        host.run("sync", "--file-system", partial)
+        (partial / "postmaster.pid").unlink(missing_ok=True)
+        print(f"copied this node's data to {partial.rename(new_place())}", flush=True)
+    finally:
+        shutil.rmtree(partial, ignore_errors=True)
+    with suppress(Refused):
+        forget_failover()
+
+
+def forget_failover() -> None:
+    Etcd().delete_if(LEFT_BEHIND + host.NAME, "yes")
+
+
 def set_aside() -> None:
-    aside = host.HOME / time.strftime("diverged-%Y%m%d-%H%M%S", time.gmtime())
+    aside = new_place()
     print(f"moving this node's data to {aside}", flush=True)
     (host.DATA / "postmaster.pid").unlink(missing_ok=True)
     host.DATA.rename(aside)
@@ -43,4 +78,4 @@ def warning() -> str | None:
     kept = ", ".join(sorted(map(str, host.HOME.glob("diverged-*"))))
     if not kept:
         return None
-    return f"data that the service may lack since force-quorum is kept in {kept} (check it, then delete it)"
+    return f"data that the service may lack since force-quorum or a failover is kept in {kept} (check it, then delete it)"

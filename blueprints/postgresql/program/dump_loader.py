@@ -1,5 +1,7 @@
 """Loads plain SQL into a database, in one transaction, logged in as its owner. SET ROLE could be undone."""
 
+import re
+import shlex
 from collections.abc import Iterator
 from contextlib import closing, contextmanager
 from typing import IO, Any
@@ -8,7 +10,7 @@ import psycopg2
 from psycopg2 import errorcodes, extensions
 
 from judge import Refused
-from sql_script import IS_COPY, IS_DROP, Script, for_owner
+from sql_script import IS_COPY, IS_DROP, NEW_EXTENSION, SCHEMA_OF, Script, for_owner
 
 MISSING = (
     errorcodes.UNDEFINED_TABLE,
@@ -55,6 +57,8 @@ class Rows:
 class Loader:
     def __init__(self, cursor: Any) -> None:
         self._cursor = cursor
+        # Extensions that are in another schema than in the dump, as the spec would list them.
+        self._misplaced: list[str] = []
 
     def value(self, query: str) -> Any:
         self._cursor.execute(query)
@@ -69,8 +73,7 @@ class Loader:
             try:
                 self._execute(statement, script)
             except psycopg2.Error as error:
-                is_extension = statement.upper().startswith(b"CREATE EXTENSION")
-                hint = ". List it under the database's extensions in the spec" if is_extension else ""
+                hint = self._hint(statement, error)
                 raise Refused(f"Line {script.line_number} failed: {reason(error)}{hint}") from error
             if self._cursor.connection.info.transaction_status != extensions.TRANSACTION_STATUS_INTRANS:
                 raise Refused(f"Line {script.line_number} has ended the import's transaction")
@@ -79,6 +82,16 @@ class Loader:
         # This fails if the agent has died, in which case the end of the input proves nothing.
         print("Committing ...", flush=True)
         self._cursor.execute("analyze; commit")
+
+    def _hint(self, statement: bytes, error: Any) -> str:
+        if found := NEW_EXTENSION.match(statement):
+            return f". List it under the database's extensions in the spec, as {listed_as(found)}"
+        if role := re.fullmatch('role "(.*)" does not exist', reason(error)):
+            command = f"sudo -u postgres createuser --no-login -- {shlex.quote(role[1])}"
+            return f". Remove that statement from the dump, or create the role on the primary: {command}"
+        if error.pgcode in MISSING and self._misplaced:
+            return f". The dump has extensions in other schemas. List them as {', '.join(self._misplaced)}"
+        return ""
 
     def _execute(self, statement: bytes, script: Script) -> None:
         if IS_COPY.match(statement):
@@ -93,11 +106,22 @@ class Loader:
             try:
                 self._cursor.execute(b"savepoint cleaning; " + statement + b" release cleaning")
             except psycopg2.Error as error:
-                if error.pgcode not in MISSING:
+                # The schema of an extension that the spec lists stays.
+                is_kept = statement.startswith(b"DROP SCHEMA") and error.pgcode == errorcodes.DEPENDENT_OBJECTS_STILL_EXIST
+                if error.pgcode not in MISSING and not is_kept:
                     raise
                 self._cursor.execute("rollback to cleaning; release cleaning")
         else:
             self._cursor.execute(statement)
+        if (found := NEW_EXTENSION.match(statement)) and found[2]:
+            self._cursor.execute(SCHEMA_OF, [found[1].decode()])
+            if self._cursor.fetchall() != [(found[2].decode(),)]:
+                self._misplaced.append(f"{found[2].decode()}.{found[1].decode()}")
+
+
+def listed_as(found: re.Match[bytes]) -> str:
+    schema = b"" if found[2] in (None, b"public", b"pg_catalog") else found[2] + b"."
+    return (schema + found[1]).decode()
 
 
 def reason(error: Any) -> str:

@@ -11,11 +11,12 @@ import host
 import switchover
 from database import Server
 from judge import Refused
+from sql_script import SCHEMA_OF
 
 
 def check(databases: dict[str, Any]) -> None:
     """Each node needs their files, or queries would fail after a failover. Raises Refused."""
-    wanted = sorted({name for database in databases.values() for name in database.get("extensions", [])})
+    wanted = sorted({one.rpartition(".")[2] for entry in databases.values() for one in entry.get("extensions", [])})
     if not wanted:
         return
     version = host.version()
@@ -42,12 +43,24 @@ def available_on_others() -> dict[str, list[str]]:
     return found
 
 
-def create(primary: Server, database: str, names: list[str]) -> None:
+def create_in(server: Server, schema: str, name: str) -> None:
+    """Like public, the schema belongs to whoever owns the database, so an import's `replace` leaves it."""
+    statement = "create schema if not exists {0} authorization pg_database_owner;"
+    statement += "create extension if not exists {1} schema {0} cascade"
+    names = sql.Identifier(schema), sql.Identifier(name)
+    server.query(sql.SQL(statement).format(*names))
+    if server.query(SCHEMA_OF, name) != [(schema,)]:
+        server.query(sql.SQL("alter extension {1} set schema {0}").format(*names))
+
+
+def create(primary: Server, database: str, entries: list[str]) -> None:
+    """`entries`: NAME or SCHEMA.NAME."""
     with closing(Server(primary.name, primary.address, patience=60, database=database)) as server:
-        for name in names:
+        for schema, _, name in (entry.rpartition(".") for entry in entries):
             try:
-                server.query(
-                    sql.SQL("create extension if not exists {} cascade").format(sql.Identifier(name))
-                )
+                if schema:
+                    create_in(server, schema, name)
+                else:
+                    server.query(sql.SQL("create extension if not exists {} cascade").format(sql.Identifier(name)))
             except Refused as error:
                 raise Refused(f'the extension "{name}" can\'t be created in {database}: {error}') from error

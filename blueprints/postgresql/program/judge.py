@@ -83,7 +83,7 @@ def failover_loss(candidate: Sample, replicas: list[Sample], lost: str, last_pos
         raise Refused(f"{best.name} has {best.position - candidate.position} bytes of WAL more than {candidate.name}. Choose {best.name}")
     missing = last_position - candidate.position
     amount = f"at least {missing} bytes of WAL" if missing > 0 else f"perhaps those of its last second; {candidate.name} has all earlier ones"
-    return f"Writes that only {lost} has will be lost, even confirmed ones: {amount}. {lost} discards them when it returns."
+    return f"Writes that only {lost} has will be lost, even confirmed ones: {amount}. {lost} sets them aside when it returns."
 
 
 def major_version(existing: int | None, wanted: int | None, installed: Collection[int]) -> int:

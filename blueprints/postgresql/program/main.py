@@ -5,6 +5,7 @@ import sys
 from argparse import ArgumentParser
 
 import commands
+import diverged
 import dumps
 import force_quorum
 import host
@@ -39,7 +40,7 @@ INTERNAL = {
     "is-tidy": lambda: int(not membership.is_tidy()),
     "has-limit": lambda: int(lower_limit.is_due()),
     "lower-limit": lower_limit.apply,
-    "may-rewind": lambda: int(reverts.is_ahead()),
+    "may-rewind": lambda: 1 if reverts.is_ahead() else diverged.keep_before_rewind(),
     "prepare": membership.prepare,
     "tidy": membership.tidy,
     "request-databases": provision.request,

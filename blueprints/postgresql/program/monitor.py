@@ -80,6 +80,8 @@ class Monitor:
         self._passwords = passwords.Passwords()
         # The primary as this replica last saw it, and why it can't catch up with that.
         self._upstream: Sample | None = None
+        # The timeline from which it has streamed last.
+        self._followed = 0
         self._gap: str | None = None
         self._stranded = Lasting()
 
@@ -209,6 +211,9 @@ class Monitor:
             self.lag.observe(asked_at, own, primary)
         self.stuck = None if primary else self._why_stuck([host.NAME, *(other.name for other in others)])
         self._upstream = primary
+        if primary and host.NAME in primary.senders and primary.timeline != self._followed:
+            diverged.forget_failover()
+            self._followed = primary.timeline
         self._gap = self._find_gap(own, primary) if own and primary and host.NAME not in primary.senders else None
 
     def _find_gap(self, own: Sample, primary: Sample) -> str | None:

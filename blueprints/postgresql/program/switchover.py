@@ -4,6 +4,7 @@ import json
 import time
 from collections.abc import Callable, Collection
 
+import diverged
 import host
 from api import Etcd, Member, ask_monitor, patroni
 from database import Server
@@ -185,6 +186,8 @@ def fail_over(name: str, is_confirmed: bool) -> None:
         await_fence(etcd, nodes[recorded.primary], hung[recorded.primary])
     # Patroni promotes a synchronous replica by itself.
     if not complete:
+        for lost in {recorded.primary, *recorded.synchronous}:
+            etcd.put(diverged.LEFT_BEHIND + lost, "yes")
         status, text = patroni(nodes[name].address or "", "POST", "/failover", {"candidate": name}, timeout=60)
         if status == 412:
             raise Refused(f"Patroni refused the failover: {text}")

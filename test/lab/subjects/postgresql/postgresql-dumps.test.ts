@@ -140,7 +140,7 @@ t.test('an interrupted import is rolled back at once', async (t) => {
 });
 
 t.test('an export needs an administrator, and is audited', async (t) => {
-  t.match(await run('export database=shop --output shop.dump'), /^0:/);
+  t.match(await run('export database=shop --output shop.dump'), /^0:(?!.*could not find)/s);
   t.match(await run('export database=shop plain --output -'), /^0: --\n-- PostgreSQL database dump.*Émile/s);
   t.match(await run('export database=host=other --output none'), /^7: .*The databases: bare, shop/s);
   t.match(await run('import database=shop replace --yes --file shop.dump'), /^0:/);
@@ -169,6 +169,27 @@ t.test('one database is restored to a moment ago, under a new name', async (t) =
   await controller.write('/mnt/dumps/script.sql', `delete from "Zoë's".people;`);
   t.match(await run('import database=past --file script.sql --yes'), /^0:/);
   t.notMatch((await db1.exec('ls /var/lib/postgresql/shoal-db')).stdout, /^restore$/m);
+});
+
+t.test("an import names an extension's schema and a missing role", async (t) => {
+  const listing = (entry: string) =>
+    cluster.apply(spec(`moved: { password: *password, extensions: [${entry}] }`), 'test', patiently);
+  const importing = () => run('import database=moved replace --file script.sql --yes');
+  await controller.write(
+    '/mnt/dumps/script.sql',
+    `DROP SCHEMA extensions;
+CREATE SCHEMA extensions;
+CREATE EXTENSION IF NOT EXISTS "uuid-ossp" WITH SCHEMA extensions;
+CREATE TABLE public.notes (id uuid DEFAULT extensions.uuid_generate_v4());
+CREATE POLICY own ON public.notes TO app_user USING (true);
+`,
+  );
+  await listing('uuid-ossp');
+  t.match(await importing(), /^7: .*List them as extensions.uuid-ossp/s);
+  await listing('extensions.uuid-ossp');
+  t.match(await importing(), /^7: .*createuser --no-login -- app_user/s);
+  await asPostgres('createuser --no-login -- app_user');
+  t.match(await importing(), /^0:/);
 });
 
 t.test('memory does not grow with a dump, which outlasts a restart of the controller', async (t) => {
