@@ -339,6 +339,8 @@ steps:
     command: ["{{ command }}", prepare]
     undo: ["{{ command }}", leave]
     timeout: 24h
+  # Not beside the data, so that it outlives that disk.
+  - { id: had-data, type: file, path: "{{ config }}/had-data", content: "" }
   - id: provision
     type: exec
     check: [grep, -qsF, '"databases": "{{ files.databases.digest }}"', "{{ home }}/state.json"]

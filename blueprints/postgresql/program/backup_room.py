@@ -42,7 +42,7 @@ def spare(folder: Path) -> int:
 
 @contextmanager
 def limited(what: str, folder: Path, needed: int) -> Iterator[None]:
-    """Raises NoRoom unless `needed` bytes fit. If the room runs out later, it kills this thread's programs."""
+    """Raises NoRoom unless `needed` bytes fit. If the room runs out later, it kills the programs."""
     if (room := spare(folder)) < needed:
         raise NoRoom(what, folder, needed)
     task = Path(f"/proc/self/task/{threading.get_native_id()}")

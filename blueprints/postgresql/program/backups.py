@@ -63,7 +63,9 @@ def stanzas(config: str, service: str) -> dict[int, str]:
 
 
 def info(config: str, name: str, *options: str) -> dict[str, Any]:
-    [found] = json.loads(run(config, f"--stanza={name}", "--output=json", "--log-level-console=off", *options, "info", seconds=LIST_SECONDS))
+    text = run(config, f"--stanza={name}", "--output=json", "--log-level-console=off", *options, "info", seconds=LIST_SECONDS)
+    # With a wrong key, its error quotes random bytes.
+    [found] = json.loads(text, strict=False)
     # 1: the stanza doesn't exist yet. 2: it has no backup. 3: it has no data.
     if found["status"]["code"] > 3:
         detail = found["repo"][0]["status"]["message"].splitlines()[0]

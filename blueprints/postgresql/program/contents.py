@@ -17,7 +17,7 @@ TABLES = """
 select nspname, relname, 2 * pg_stat_get_tuples_deleted(c.oid) > pg_stat_get_tuples_inserted(c.oid)
   from pg_class c join pg_namespace n on n.oid = relnamespace
  where relkind = 'r' and relpersistence = 'p' and c.oid >= 16384
-   and relname !~* 'migration|^schema_version|^(ar_internal_metadata|alembic_version|flyway_|databasechangelog)'
+   and relname !~* 'migration|^(schema_version|ar_internal_metadata|alembic_|flyway_|databasechangelog)'
    and not exists (select from pg_depend where (classid, objid, deptype) = (c.tableoid, c.oid, 'e'))
  order by 3, reltuples desc
 """
@@ -28,7 +28,7 @@ Connect = Callable[[str], Server]
 def contents_of(server: Server) -> Contents:
     server.query("set search_path = pg_catalog; set lock_timeout = '30s'")
     for schema, table, is_queue in server.query(TABLES):
-        if server.query(sql.SQL("select from only {} limit 1").format(sql.Identifier(schema, table))):
+        if server.query(sql.SQL("select 1 from only {} limit 1").format(sql.Identifier(schema, table))):
             return "transient" if is_queue else "lasting"
     return "empty"
 

@@ -69,9 +69,10 @@ def from_backup(place: Place, primary: Server) -> tuple[float, float]:
             # It has a network for the WAL, so it runs no jobs and takes no clients.
             settings = [*private_server.SCRATCH, "max_worker_processes=0"]
             with private_server.running(place.data, *settings, folder=place.folder):
-                seconds = time.monotonic() - began
+                pass
         except Refused as error:
             raise Refused(f"The backup {backup['label']} can't be restored: {error}") from error
+    seconds = time.monotonic() - began
     check_pages(place)
     return at, seconds
 

@@ -1,8 +1,8 @@
 """
 The commands drill, copy and drop-copy. They run as root, and only start and stop two transient units.
 
-The first unit owns the copy and runs its server, without a network: see copy_server.py. The second one fetches and
-checks the data, and can write nowhere else: see copy_fetch.py.
+The first unit owns the copy and runs its server, without a network: see copy_server.py. The second one
+fetches and checks the data, and can write nowhere else: see copy_fetch.py.
 """
 
 import os

@@ -1,4 +1,4 @@
-"""Keeps data that a newer generation, or a primary after a manual failover, doesn't have. Patroni would rewind it."""
+"""Keeps data that a newer generation or a manual failover leaves behind. Patroni would rewind it."""
 
 import re
 import shutil
@@ -45,7 +45,7 @@ def new_place() -> Path:
 
 
 def keep_before_rewind() -> None:
-    """Raises Refused if there is no room for the copy. After an automatic failover, no confirmed write is at stake."""
+    """Raises Refused without room. After an automatic failover, no confirmed write is at stake."""
     with suppress(Refused):
         if not Etcd().get(LEFT_BEHIND + host.NAME):
             return
@@ -78,4 +78,7 @@ def warning() -> str | None:
     kept = ", ".join(sorted(map(str, host.HOME.glob("diverged-*"))))
     if not kept:
         return None
-    return f"data that the service may lack since force-quorum or a failover is kept in {kept} (check it, then delete it)"
+    return (
+        f"data that the service may lack since force-quorum or a failover is kept in {kept} "
+        "(check it, then delete it)"
+    )

@@ -107,7 +107,10 @@ class Loader:
                 self._cursor.execute(b"savepoint cleaning; " + statement + b" release cleaning")
             except psycopg2.Error as error:
                 # The schema of an extension that the spec lists stays.
-                is_kept = statement.startswith(b"DROP SCHEMA") and error.pgcode == errorcodes.DEPENDENT_OBJECTS_STILL_EXIST
+                is_kept = (
+                    statement.startswith(b"DROP SCHEMA")
+                    and error.pgcode == errorcodes.DEPENDENT_OBJECTS_STILL_EXIST
+                )
                 if error.pgcode not in MISSING and not is_kept:
                     raise
                 self._cursor.execute("rollback to cleaning; release cleaning")

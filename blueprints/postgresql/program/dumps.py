@@ -95,4 +95,4 @@ def export_dump(database: str, is_plain: bool) -> None:
     ]
     # As an argument, the name could be a connection string.
     program = host.programs() / "pg_dump"
-    os.execve(program, [program, *options], {"PGDATABASE": database})
+    os.execve(program, [str(program), *options], {"PGDATABASE": database})

@@ -16,7 +16,9 @@ from sql_script import SCHEMA_OF
 
 def check(databases: dict[str, Any]) -> None:
     """Each node needs their files, or queries would fail after a failover. Raises Refused."""
-    wanted = sorted({one.rpartition(".")[2] for entry in databases.values() for one in entry.get("extensions", [])})
+    wanted = sorted(
+        {one.rpartition(".")[2] for entry in databases.values() for one in entry.get("extensions", [])}
+    )
     if not wanted:
         return
     version = host.version()
@@ -61,6 +63,8 @@ def create(primary: Server, database: str, entries: list[str]) -> None:
                 if schema:
                     create_in(server, schema, name)
                 else:
-                    server.query(sql.SQL("create extension if not exists {} cascade").format(sql.Identifier(name)))
+                    server.query(
+                        sql.SQL("create extension if not exists {} cascade").format(sql.Identifier(name))
+                    )
             except Refused as error:
                 raise Refused(f'the extension "{name}" can\'t be created in {database}: {error}') from error

@@ -27,6 +27,16 @@ def control(name: str) -> str:
     return next(line.split(":")[1].strip() for line in lines if line.startswith(name))
 
 
+def require_new() -> None:
+    """Its backups may be gone with the data, or be on another host."""
+    if (host.CONFIG / "had-data").exists() or host.read("current.json")["hadData"]:
+        raise Refused(
+            f"{host.SERVICE} had data, but {host.NAME} has neither that nor a backup. If {host.DATA} is on a disk, mount it. "
+            f"Otherwise copy its backups to {backups.folder() or 'the repository'} and set restore: {{ service: {host.SERVICE} }}, "
+            "or set restore: { empty: true } to start empty"
+        )
+
+
 def create(password: str) -> None:
     """For the first node. Data that it already has is kept, and gets the password."""
     if host.has_data():
@@ -37,6 +47,7 @@ def create(password: str) -> None:
     source = current["restore"]
     if not current["hasRestore"]:
         backups.require_none()
+        require_new()
     is_successor = current["hasRestore"] and (not source or source["service"] == host.SERVICE)
     host.remember(backupsSince=int(time.time()) if is_successor else 0)
     if source:

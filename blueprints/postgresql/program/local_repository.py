@@ -1,4 +1,4 @@
-"""The default repository: a folder on each node, which only gets backups and WAL while that node is the primary."""
+"""The default repository: a folder on each node, which only gets backups and WAL on the primary."""
 
 import shutil
 import time
@@ -53,6 +53,7 @@ def superseded_by() -> str | None:
 def require_newest() -> None:
     if name := superseded_by():
         raise Refused(
-            f"{name} was the primary last, so it has newer backups than {host.NAME}. Restore with nodes: [{name}], "
-            f"and add the others afterwards. If those backups are lost, delete {SUPERSEDED} on {host.NAME}"
+            f"{name} was the primary last, so it has newer backups than {host.NAME}. "
+            f"Restore with nodes: [{name}], and add the others afterwards. "
+            f"If those backups are lost, delete {SUPERSEDED} on {host.NAME}"
         )

@@ -53,7 +53,7 @@ def restore(server: Server, database: str, name: str, until: str) -> None:
     if not re.fullmatch("(?!pg_|(public|none)$)[a-z][a-z0-9_]{0,62}", name):
         raise Refused("Expected a new name of up to 63 characters from a-z, 0-9 and '_' that isn't reserved")
     if server.query(
-        "select from pg_database where datname = %s union all select from pg_roles where rolname = %s",
+        "select 1 from pg_database where datname = %s union all select 1 from pg_roles where rolname = %s",
         name,
         name,
     ):

@@ -154,9 +154,7 @@ IS_COPY = pattern_of(rb"COPY\b.*\sFROM STDIN\b")
 # A dump with --clean begins with these, and expects them to fail in an empty database.
 IS_DROP = pattern_of(rb"DROP\b|ALTER TABLE .*\sDROP (CONSTRAINT|DEFAULT)\b|SELECT pg_catalog\.lo_unlink\(")
 NEW_SCHEMA = pattern_of(rb"^CREATE SCHEMA (?=\S+;$)")
-NEW_EXTENSION = pattern_of(
-    rb'CREATE EXTENSION (?:IF NOT EXISTS )?"?([\w-]+)"?(?: (?:WITH )?SCHEMA "?(\w+))?'
-)
+NEW_EXTENSION = pattern_of(rb'CREATE EXTENSION (?:IF NOT EXISTS )?"?([\w-]+)"?(?: (?:WITH )?SCHEMA "?(\w+))?')
 SCHEMA_OF = "select nspname from pg_extension join pg_namespace n on n.oid = extnamespace where extname = %s"
 
 

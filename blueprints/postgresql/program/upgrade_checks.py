@@ -64,7 +64,7 @@ def check(primary: Server, version: int) -> int:
             if name != host.NAME and (lag := switchover.problem_of(nodes[name], primary)):
                 found.append(lag)
         problems += [f"{name} {problem}" for problem in found]
-    if primary.query("select from pg_tablespace where spcname not in ('pg_default', 'pg_global')"):
+    if primary.query("select 1 from pg_tablespace where spcname not in ('pg_default', 'pg_global')"):
         problems.append("The server has tablespaces, which Shoal can't upgrade")
     if slots := primary.query("select slot_name from pg_replication_slots where slot_type = 'logical'"):
         problems.append(

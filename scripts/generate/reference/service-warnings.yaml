@@ -110,10 +110,13 @@
     no replica in another location confirms writes: A replica beside the primary has stepped in. Start or rebuild a replica in another location, which then takes over by itself.
     the synchronous replica may be in the primary's location: The service was created by a blueprint without this parameter. Set `synchronousReplica` to `other-site`, so that it survives the loss of a location, or to `any-site` to keep its writes as fast as they are.
     since force-quorum, the service runs without: These nodes haven't joined the new generation. Start them where they can reach the others, or replace them in `nodes`.
-    data that the service may lack since force-quorum is kept in: The node has set its former data aside. Copy what you need from it, then delete the folder.
+    data that the service may lack since force-quorum or a failover is kept in: The node has set its former data aside. Copy what you need from it, then delete the folder.
     WAL can't be written to the backup repository: New changes aren't backed up, and pile up on the primary's disk. Check the repository's address, keys and space.
     WAL has waited for the backup repository for over 3 minutes: The repository hangs, or is too slow. New changes aren't backed up. Check its server and the network.
-    WAL was discarded, because the backup repository didn't take it: More than `maxWaitingWal` was waiting. Repair the repository. The primary then makes a backup, which ends the gap.
+    WAL was discarded, because the backup repository didn't take it: More than `maxWaitingWal` was waiting, or the default repository had no room. Repair the repository. The primary then makes a backup, which ends the gap.
+    there is no room for a backup in: The database keeps running, but gets no new backups. Free some space on that disk, lower `fullBackupsKept`, or send the backups [off-site](docs/guides/off-site.md).
+    the last backup has found a damaged page in the database: The primary's disk has damaged data. See [what to do](docs/guides/postgresql-backups.md#if-a-page-is-damaged).
+    The database … had rows, but has none now: Its tables were dropped or emptied. [Restore it](docs/guides/postgresql-dumps.md#restore-a-database-to-a-point-in-time), or run the action `drill` with `accept-empty`.
     these settings need another restart: PostgreSQL still runs with their old values. Run `shoal service restart SERVICE`.
     the password of the user postgres was changed by hand: Shoal has set it back, because the nodes log in to each other with it. The warning ends after ten minutes. For SQL as the superuser, run `sudo -u postgres psql` on a node.
     these users' passwords were changed by hand: Applications that use the spec's passwords can't log in. Put the new passwords into their secrets and apply the spec. The next failover or switchover sets them back.

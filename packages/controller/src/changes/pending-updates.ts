@@ -2,12 +2,11 @@ import {
   type BlueprintSet,
   type BlueprintUpdate,
   compareVersions,
-  isMapping,
   kindOf,
   knownFaults,
   orderServices,
-  type ServiceSpec,
 } from '@shoal/common';
+import { makesDatabaseBackups } from '../records/blueprints/database-backups.js';
 import { hasPinnedVersion, versionedServices } from '../records/blueprints/known-faults.js';
 import type { SpecWithBlueprints } from './blueprint-changes.js';
 
@@ -25,12 +24,9 @@ export function pendingUpdates(content: SpecWithBlueprints, newest: BlueprintSet
       to: next.version,
       isPinned: hasPinnedVersion(one),
       fixes: knownFaults(one),
-      needsBackup: kindOf(next) === 'sql-database' && hasBackups(one.definition),
+      needsBackup:
+        kindOf(next) === 'sql-database' &&
+        makesDatabaseBackups(content.blueprints.get(one.definition.blueprint), one.definition.params),
     };
   });
-}
-
-function hasBackups({ params }: ServiceSpec): boolean {
-  const repository = params?.['backupRepository'];
-  return isMapping(repository) && Object.keys(repository).length > 0;
 }

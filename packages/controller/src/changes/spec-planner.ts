@@ -54,6 +54,7 @@ import { openAttachments, previewAttachments, withAttached } from './attachments
 import { blueprintChanges } from './blueprint-changes.js';
 import type { Creation, Creations } from './creations.js';
 import { idleRestoreWarnings } from './databases/idle-restores.js';
+import { backupProxyWarnings } from './databases/proxy-warnings.js';
 import { removedDatabaseWarnings } from './databases/removed-databases.js';
 import type { EditRequest, ServiceEdits } from './edits/service-edits.js';
 import { settingsWarnings } from './edits/settings-warnings.js';
@@ -214,6 +215,7 @@ export class SpecPlanner {
     const hosts = nodes
       .places()
       .map((place) => ({ ...place, lacksSystemd: nodes.facts(place.name)['supervisor'] === 'process' }));
+    const proxied = hosts.filter(({ name }) => nodes.facts(name)['proxyFile'] !== undefined);
     const [was, now] = [old && before && { ...old, text: before.spec }, { spec, blueprints, text }];
     const [shownOld, shown] = seesPlainSecrets(actor)
       ? [was, now]
@@ -251,6 +253,7 @@ export class SpecPlanner {
         ...settingsWarnings(spec, owned),
         ...removedDatabaseWarnings(running, content),
         ...idleRestoreWarnings(running, content, () => nodes.views()),
+        ...backupProxyWarnings(content, proxied, changed),
         ...unknownServiceWarnings(spec, blueprints),
         ...sharedUserWarnings(content.spec, blueprints, nodes.places()),
         ...ruleBypasses(balancersOf(content, nodes.places())).map(({ text }) => text),

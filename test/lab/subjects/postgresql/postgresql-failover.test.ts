@@ -151,6 +151,11 @@ t.test('a primary without a synchronous replica is only replaced by an operator'
   await lab.host(primary).boot();
   t.match(await database.settled(replica), { primary: chosen });
   t.same(await database.query('select text from rows where id = -1', lab.host(primary).address, 5432), []);
+  const aside = '/var/lib/postgresql/shoal-db/diverged-*';
+  t.match(await notice(/may lack since force-quorum or a failover is kept in/), primary);
+  const { stdout } = await lab.host(primary).exec(`cd ${aside}; rm -f standby.signal
+    echo 'select text from rows where id = -1' | runuser -u postgres -- ../bin/postgres --single -D . app; rm -r ${aside}`);
+  t.match(stdout, 'only on the primary');
 });
 
 t.test('a drained primary hands over', async (t) => {

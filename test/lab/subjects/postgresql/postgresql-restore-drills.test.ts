@@ -215,7 +215,7 @@ await t.test('a drill reports a wrong key', async (t) => {
 await t.test(
   'after the loss of its data, it refuses to start empty, and recovers in the stated time',
   async (t) => {
-    await fill('large', 4_000_000);
+    await fill('large', 2_000_000);
     await apply();
     await until('a backup that closes the gap', async () => restored.test(await command('drill')));
     await sql('update large set n = 0 where n % 4 = 0');
@@ -233,7 +233,7 @@ await t.test(
     await recovery;
     const [from = 0, to = 0] = real.slice(3).split('\n').map(Number);
     t.comment(`the drill stated ${stated} s, and the recovery took ${(to - from).toFixed(1)} s`);
-    t.equal(await sql('select count(*) from large where n = 0'), '1000000');
+    t.equal(await sql('select count(*) from large where n = 0'), '500000');
     t.match(await command('drill'), /^69: The backups are paused/);
   },
 );

@@ -52,7 +52,7 @@ t.test('with majorVersion it joins, and the other differences are reported', { b
     (await cluster.ask<StatusView>('status')).notices.find(({ text }) => text.includes('different versions')),
   );
   t.match(notice.text, /Patroni 4\.\S+ here, 3\.\S+ on db/);
-  t.match((await cluster.shoal(['status'])).stdout, /db: none$.*db holds data, but has no backup/ms);
+  t.match((await cluster.shoal(['status'])).stdout, 'The backups of db are only on its own hosts');
 });
 
 t.test('restarts and power cuts lose nothing', async (t) => {

@@ -6,7 +6,7 @@ import type { Testbed } from './testbed.js';
 
 /** Clients must have been served without an error for this long, ms. */
 const calmMs = 8000;
-/** The soak's cluster makes no backups of its database, and keeps no key. */
+/** The soak's cluster has no backups off its hosts, and keeps no key. */
 const expectedNotices = new Set(['data-not-backed-up', 'backup-key-not-saved']);
 
 /** Everything in a status that isn't as it should be. */

@@ -76,6 +76,10 @@ async function withoutFailedWrites(t: Test, what: string, work: () => Promise<un
   t.match(writes, { failed: 0, lost: 0 }, `no write fails during ${what}`);
 }
 
+async function withoutLostWrites(t: Test, what: string, work: () => Promise<unknown>): Promise<void> {
+  t.equal((await writeDuring(t, work)).lost, 0, `no write is lost during ${what}`);
+}
+
 const serverPid = async (node: string) =>
   (await lab.host(node).exec('head -n 1 /var/lib/postgresql/shoal-db/data/postmaster.pid')).stdout;
 
@@ -91,7 +95,7 @@ await t.test('before the upgrade, each of them is a peer', { bail: true }, async
   t.equal(await accepted('db1'), open);
 });
 
-await t.test('a node that misses the upgrade and the update can rejoin', async (t) => {
+await t.test('a node that misses the upgrade can rejoin, and follows the updated ones', async (t) => {
   const { primary, replica, synchronous } = await database.settled('db1');
   away = replica === 'db1' ? synchronous : replica;
   await lab.host(away).powerCut();
@@ -104,38 +108,45 @@ await t.test('a node that misses the upgrade and the update can rejoin', async (
   await withoutFailedWrites(t, 'the upgrade', async () => {
     t.equal((await type(`shoal upgrade /opt/new/shoal*_${version}_*.deb --yes`)).code, 0);
   });
-  await withoutFailedWrites(t, 'the update', async () => {
-    await type('shoal blueprint update db other --yes');
-    await database.notice(new RegExp(`^db accepts other services' certificates .* on ${away}$`));
-    await type('shoal status');
-    await untilAccepted('other other', 'db1', [3479, 3480]);
-  });
   await withoutFailedWrites(t, 'its return', async () => {
     await lab.host(away).boot();
     await database.settled(away);
   });
   t.equal(await serverPid(primary), pid);
+  await withoutLostWrites(t, 'the update, which restarts the servers', async () => {
+    await type('shoal blueprint update db other --yes');
+    await database.notice(new RegExp(`^db accepts other services' certificates .* on ${away}$`));
+    await type('shoal status');
+    await untilAccepted('other other', 'db1', [3479, 3480]);
+    await database.settled('db1');
+  });
 });
 
-await t.test('once it is upgraded, only their own keys are peers, and no write has failed', async (t) => {
-  const pids = await Promise.all(servers.map(serverPid));
-  await withoutFailedWrites(t, 'the change of names', async () => {
-    t.equal((await type('shoal upgrade --yes')).code, 0);
-    for (const node of servers) await untilAccepted(closed, node);
-    await database.settled(away);
-  });
-  t.same(await Promise.all(servers.map(serverPid)), pids);
-  t.notMatch((await type('shoal status')).text, 'accepts other services');
-});
+await t.test(
+  'once it is upgraded, only their own keys are peers, and the database has backups',
+  async (t) => {
+    const updated = servers.filter((node) => node !== away);
+    const { primary } = await database.settled('db1');
+    const pids = await Promise.all(updated.map(serverPid));
+    // That node restarts for its update.
+    await (primary === away ? withoutLostWrites : withoutFailedWrites)(t, 'the change of names', async () => {
+      t.equal((await type('shoal upgrade --yes')).code, 0);
+      for (const node of servers) await untilAccepted(closed, node);
+      await database.settled(away);
+    });
+    t.same(await Promise.all(updated.map(serverPid)), pids);
+    await t.resolves(database.notice(/^The backups of db are only on its own hosts/));
+    t.notMatch((await type('shoal status')).text, 'accepts other services');
+  },
+);
 
 await t.test('the nodes stay together through a rollback and another update', async (t) => {
-  const undone = await writeDuring(t, async () => {
+  await withoutLostWrites(t, 'the rollback', async () => {
     t.equal((await type('shoal undo --yes')).code, 0);
     await database.settled('db1');
   });
-  t.equal(undone.lost, 0);
   t.equal(await accepted('db1'), open, 'the earlier blueprint runs');
-  await withoutFailedWrites(t, 'the update', async () => {
+  await withoutLostWrites(t, 'the update', async () => {
     t.equal((await type('shoal blueprint update db --yes')).code, 0);
     for (const node of servers) await untilAccepted(closed, node);
     await database.settled('db1');

@@ -225,6 +225,12 @@ export const releasedChanges: readonly ReleasedChange[] = [
     text: 'It has no "backupRepository", so the update can\'t back it up. To have a copy, export a dump first',
   },
   {
+    name: 'local-backups',
+    since: { postgresql: '1.4.0' },
+    without: 'backupRepository',
+    text: 'Unless "offSite" covers it, it now keeps daily backups in /var/backups on its own hosts. To do without, set "backupEvery: never"',
+  },
+  {
     name: 'login-download',
     since: { 'oauth2-proxy': '1.1.0' },
     without: 'url',

@@ -15,7 +15,7 @@ t.test('each service with data is listed, and a missing or late backup gives a w
   const repository = { backupRepository: { path: '/mnt' }, backupEvery: '1h' };
   const services = {
     web: on('nginx'),
-    bare: on('postgresql'),
+    bare: on('postgresql', { backupEvery: 'never' }),
     good: on('postgresql', repository),
     late: on('postgresql', repository),
     silent: on('postgresql', repository),

@@ -17,6 +17,7 @@ import {
   seeAction,
 } from '@shoal/common';
 import type { StatStorage } from '../../observe/telemetry/storage.js';
+import { makesDatabaseBackups } from '../../records/blueprints/database-backups.js';
 import type { RevisionContent } from '../../records/manifests/manifests.js';
 
 type Runner = Pick<NodeView, 'name' | 'site'> & {
@@ -63,6 +64,8 @@ export function dataBackups(
     const params = resolveParams(blueprint, definition, running[0]);
     const reports = running.map(({ name }) => reported.get(`${name} ${service}`) ?? {});
     const { backupEvery } = params;
+    if (kindOf(blueprint) === 'sql-database' && !makesDatabaseBackups(blueprint, params))
+      return [{ service, data: 'database', state: 'none', lastAt: null, leftHostAt: null }];
     if (typeof backupEvery === 'string' && isDuration(backupEvery))
       return [
         { service, data: 'database', ...judgeShared(params, parseDuration(backupEvery), reports, now) },
@@ -104,8 +107,6 @@ function isPausing(mode: unknown): boolean {
 
 /** All nodes have the same data, so the newest backup of any of them counts. */
 function judgeShared(params: Params, everyMs: number, reports: readonly Report[], now: number): Judged {
-  if (JSON.stringify(params['backupRepository']) === '{}')
-    return { state: 'none', lastAt: null, leftHostAt: null };
   const newest = (times: readonly (number | undefined)[]) =>
     Math.max(0, ...times.map((at) => at ?? 0)) || null;
   // Older blueprints don't report the place, but their default is known.
