@@ -172,6 +172,11 @@ export const cases: Readonly<Record<string, Case>> = {
     names: 'whole service',
     fails: /^action-unknown$/,
   },
+  'backup.drill': {
+    aim: ({ service }) => ({ services: [service] }),
+    names: 'service',
+    fails: /^service-unknown$/,
+  },
   'service.stream': {
     aim: ({ node, service }) => ({ name: service, action: 'none', node, stream: 'none' }),
     names: 'whole service',

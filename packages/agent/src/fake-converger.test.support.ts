@@ -58,6 +58,7 @@ export class FakeConverger implements Converger {
   }
 
   readonly runAction: Converger['runAction'] = async ({ id }) => ({ id });
+  readonly drill: Converger['drill'] = async () => ({ outcome: 'not-tried', text: '', output: '' });
   readonly leftovers: Converger['leftovers'] = { list: async () => [], purge: async () => {} };
   readonly serviceFiles: Converger['serviceFiles'] = async () => [];
   readonly commands: Converger['commands'] = { needless: async () => undefined, run: async () => {} };

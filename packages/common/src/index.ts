@@ -196,8 +196,8 @@ export * from './model/manifest/node-list.js';
 export * from './model/manifest/node-ranks.js';
 export * from './model/manifest/resolve-params.js';
 export * from './model/manifest/same-names.js';
-export { compileTasks, serviceVersion, taskOutputBytes } from './model/manifest/tasks.js';
-export { extraTimeOf, usualStopMs } from './model/manifest/time-limits.js';
+export { compileTasks, serviceVersion, taskOutputBytes, taskVerdict } from './model/manifest/tasks.js';
+export { extraTimeOf, trialOverheadMs, usualStopMs } from './model/manifest/time-limits.js';
 export * from './model/manifest/voters.js';
 export * from './model/ports/check-ports.js';
 export {

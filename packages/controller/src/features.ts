@@ -33,6 +33,7 @@ import { idempotency } from './records/idempotency/feature.js';
 import { storedSettings } from './records/settings/feature.js';
 import { secrets } from './records/vault/feature.js';
 import { backups } from './recovery/backup/feature.js';
+import { drills } from './recovery/drills/feature.js';
 import { recovery } from './recovery/feature.js';
 import { controllerChanges } from './recovery/moving/feature.js';
 import type { CoreOperationDeps } from './serve/operations/deps.js';
@@ -72,6 +73,7 @@ export const features = new FeatureList<FeatureContext>()
   .add(tasks)
   .add(databases)
   .add(backups)
+  .add(drills)
   .add(controllerChanges)
   .add(packages)
   .add(images)

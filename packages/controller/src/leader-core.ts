@@ -46,9 +46,11 @@ import { readClocks } from './fleet/rollout/clock.js';
 import { RolloutDriver } from './fleet/rollout/driver.js';
 import { Rollouts } from './fleet/rollout/rollouts.js';
 import { StepEvents } from './fleet/rollout/step-events.js';
+import { DataCopies } from './fleet/tasks/data-copies.js';
 import { migrations } from './fleet/tasks/rollout-tasks.js';
 import { TaskReports } from './fleet/tasks/task-reports.js';
 import { TaskRuns } from './fleet/tasks/task-runs.js';
+import { Trials } from './fleet/tasks/trials.js';
 import type { GossipDeps, LeaderGossip } from './leader-gossip.js';
 import { Watcher } from './observe/watch/watcher.js';
 import { Enrollment } from './people/enroll/enrollment.js';
@@ -105,6 +107,7 @@ export interface CoreModules {
   readonly rollouts: Rollouts;
   readonly taskRuns: TaskRuns;
   readonly taskReports: TaskReports;
+  readonly dataCopies: DataCopies;
   readonly driver: RolloutDriver;
   readonly firewall: ClusterFirewall;
   readonly watcher: Watcher;
@@ -251,7 +254,23 @@ export async function openCore(deps: CoreDeps, stops: ShutdownStack): Promise<Co
     const rollout = rollouts.versions.rolloutOf(service) ?? rollouts.current.at(-1);
     return rollout?.nodes.find(({ node }) => node === name)?.startedAt ?? rollout?.startedAt ?? 0;
   };
-  const taskReports = new TaskReports({ taskRuns, nodes, targets, manifests, turnSince, now });
+  const dataCopies = new DataCopies({ nodes, rollouts });
+  const trials = new Trials({
+    dataCopies,
+    isConnected: (node) => nodes.views().some((one) => one.name === node && one.connected),
+    now,
+  });
+  const taskReports = new TaskReports({
+    taskRuns,
+    nodes,
+    targets,
+    manifests,
+    rollouts,
+    dataCopies,
+    trials,
+    turnSince,
+    now,
+  });
   const driver = new RolloutDriver({
     migrated: migrations(manifests, taskRuns),
     takeBack: (change) => specChanges.takeBack(change),
@@ -422,6 +441,7 @@ export async function openCore(deps: CoreDeps, stops: ShutdownStack): Promise<Co
     rollouts,
     taskRuns,
     taskReports,
+    dataCopies,
     driver,
     firewall,
     watcher,

@@ -199,6 +199,8 @@
     shoal_sso_failing: 1 while the single sign-on provider can't confirm logins.
     shoal_backup_last_success_timestamp_seconds: When the last good [backup](docs/guides/backups.md#back-up) was made; 0 if there is none.
     shoal_backup_failing: 1 while scheduled backups fail or are overdue.
+    shoal_drill_failed{service}: 1 if a backup has failed its last [drill](docs/guides/drills.md). `service` is empty for the controller.
+    shoal_drill_restored_timestamp_seconds{service}, shoal_drill_restore_seconds: When the last drill restored the backup, and how long a recovery from it would take.
     shoal_api_tokens_expiring: "[API tokens](docs/reference/api.md#api-tokens) that expire soon, or expired in the last week."
     shoal_console_certificate_problems: Above 0 while [your own certificate](docs/guides/reverse-proxy.md#your-own-certificate) can't be loaded or needs renewal.
     shoal_audit_problems: Problems that the last check of the [audit log](docs/guides/audit.md) found.

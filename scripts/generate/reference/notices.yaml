@@ -535,6 +535,18 @@ Backups:
     means: The controller's newest backup is older than two of its scheduled intervals.
     remedy: Run `shoal backup`, and fix any error that it reports.
     rules: [ShoalBackupFailing]
+  drill-failed:
+    shows: ["The backup of … failed its restore drill"]
+    means: A [drill](docs/guides/drills.md) couldn't restore the newest backup, found it damaged, or found that an application doesn't work on it.
+    remedy: Fix the cause in the message, and make a new backup. Then run `shoal backup drill SERVICE`. A good drill ends the alert.
+  drill-no-room:
+    shows: ["The backup of … has no room for its restore drill"]
+    means: The restored copy wouldn't fit on the disk, so the backup isn't proved.
+    remedy: Free as much space as the message names, and run `shoal backup drill SERVICE`.
+  drill-overdue:
+    shows: ["The backup of … hasn't been restored for"]
+    means: For two intervals, no drill could be tried. The message gives the last reason.
+    remedy: Remove that reason, and run `shoal backup drill SERVICE`.
   backup-key-not-saved:
     shows: ["The backup key was never exported"]
     means: Backups are encrypted with a key that only the controller's host has. If you lose the host, they are useless.

@@ -95,6 +95,9 @@ services.*.tasks.*.beforeRollout:
 services.*.tasks.*.oldVersionWorks:
   description: Declares that the previous version of the service still works after this task has run, so that Shoal may roll back a failed release. It is `true` by default if the parameter `restore` is `safe`.
   default: false
+services.*.tasks.*.trial:
+  description: Try a task with `beforeRollout` on a sealed copy of the service's PostgreSQL databases before it runs on the real ones.
+  default: true
 services.*.tasks.*.schedule:
   description: When to run the task, as a cron expression.
   examples: ["30 3 * * *"]

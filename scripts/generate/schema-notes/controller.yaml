@@ -107,6 +107,9 @@ backup.s3.region: "Region of the bucket. Default: us-east-1."
 backup.s3.prefix: Folder in the bucket.
 backup.s3.accessKeyId: Id of the access key.
 backup.s3.secretKeyFile: File with the secret access key.
+drills: Restore drills, which prove the backups of the controller and of all services.
+drills.enabled: Run drills on a schedule. With false, they only run by `shoal backup drill`.
+drills.every: Time between two drills of the same backup, at least 1m.
 acme: Certificates from ACME CAs.
 acme.dnsProviders: Hooks that add and remove the TXT records of DNS-01 challenges.
 acme.dnsProviders[].name: The name by which you select this provider in `shoal certificate add --dns-provider`.

@@ -1,12 +1,14 @@
 import type {
   ActionRequest__Output,
   ActionResult,
+  DrillRequest__Output,
   FoundProgram,
   GatePolicy,
   Manifest,
   NodeReport,
   OfferPart,
   ReportValues,
+  SealedResult__Output,
   ServiceFileView,
   StepDifference,
   SurgePorts,
@@ -83,6 +85,8 @@ export interface Converger {
   serviceReport(service: string, report: string): Promise<readonly ReportValues[]>;
   /** Runs an action of a service. Never rejects. */
   runAction(request: ActionRequest__Output): Promise<ActionResult>;
+  /** Starts an application on its restored data. Never rejects. */
+  drill(request: DrillRequest__Output): Promise<SealedResult__Output>;
   /** The files of a service, without secrets. */
   serviceFiles(service: string): Promise<readonly ServiceFileView[]>;
   readonly commands: Pick<ServiceCommands, 'needless' | 'run'>;

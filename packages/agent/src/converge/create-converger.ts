@@ -47,6 +47,7 @@ import { HostRendering } from './render/host-rendering.js';
 import { RenderedInForce } from './render/rendered-in-force.js';
 import { RenderingCache } from './render/rendering-cache.js';
 import { ServiceReports } from './reports/service-reports.js';
+import { ApplicationDrills } from './sealed/application-drill.js';
 import { NodeTasks } from './tasks/node-tasks.js';
 import { PrimaryWatch } from './watcher/primary-watch.js';
 import { reviveService } from './watcher/revive-service.js';
@@ -174,6 +175,7 @@ export function createConverger(options: ConvergerOptions): Converger {
     check: new ManifestCheck(parts),
     reports: new ServiceReports({ ...forCommands, run: host.run }),
     actions: new ServiceActions({ ...forCommands, host, tasks }),
+    drills: new ApplicationDrills({ ...forCommands, host, facts }),
     commands: new ServiceCommands({ ...parts, attempts }),
     leftovers: new ServiceLeftovers({ host, loop, rendering }),
     operatorDrains: new OperatorDrains({ host, facts, checkDrain: options.checkDrain }),

@@ -3,11 +3,13 @@ import { dirname } from 'node:path';
 import type {
   ActionRequest__Output,
   ActionResult,
+  DrillRequest__Output,
   FoundProgram,
   Logger,
   Manifest,
   NodeReport,
   ReportValues,
+  SealedResult__Output,
   ServiceFileView,
   StepDifference,
 } from '@shoal/common';
@@ -42,6 +44,8 @@ import type { HostRendering } from './render/host-rendering.js';
 import type { RenderingCache } from './render/rendering-cache.js';
 import { buildReport, type ReportDeps } from './reports/report.js';
 import type { ServiceReports } from './reports/service-reports.js';
+import type { ApplicationDrills } from './sealed/application-drill.js';
+import { removeSealedCopies } from './sealed/sealed-copy.js';
 import { restoreHostsLines } from './steps/hosts-lines.js';
 import { installOwnPackage } from './steps/own-package.js';
 import type { NodeTasks } from './tasks/node-tasks.js';
@@ -63,6 +67,7 @@ export interface ConvergerDeps extends ReportDeps {
   readonly check: ManifestCheck;
   readonly ahead: FetchAhead;
   readonly reports: ServiceReports;
+  readonly drills: ApplicationDrills;
   readonly actions: ServiceActions;
   readonly commands: ServiceCommands;
   readonly leftovers: ServiceLeftovers;
@@ -90,7 +95,9 @@ export class HostConverger implements Converger {
     const { host, secrets, loop, drains, watcher, drift, driftWatch, follow, stop, listener } = this.#deps;
     const { state, supervisor, paths } = host;
     await mkdir(dirname(paths.state), { recursive: true, mode: 0o700 });
-    for (const path of [paths.dryRun, paths.ahead]) await rm(path, { recursive: true, force: true });
+    if (supervisor.kind === 'systemd') await removeSealedCopies(host);
+    for (const path of [paths.dryRun, paths.ahead, paths.restored])
+      await rm(path, { recursive: true, force: true });
     await secrets.load();
     await state.load();
     // If this fails, the lines are reported as drift.
@@ -205,6 +212,10 @@ export class HostConverger implements Converger {
 
   serviceReport(service: string, report: string): Promise<readonly ReportValues[]> {
     return this.#deps.reports.make(service, report);
+  }
+
+  drill(request: DrillRequest__Output): Promise<SealedResult__Output> {
+    return this.#deps.drills.run(request);
   }
 
   runAction(request: ActionRequest__Output): Promise<ActionResult> {

@@ -4,7 +4,7 @@ import type { AdoptionOperations } from './operations/adoption-operations.js';
 import type { AlertOperations } from './operations/alert-operations.js';
 import type { ApiTokenOperations } from './operations/api-token-operations.js';
 import type { AuditOperations } from './operations/audit-operations.js';
-import type { BackupOperations } from './operations/backup-operations.js';
+import type { BackupOperations, DrillOperations } from './operations/backup-operations.js';
 import type { BanOperations } from './operations/ban-operations.js';
 import type { BlueprintOperations } from './operations/blueprint-operations.js';
 import type { CertificateOperations } from './operations/certificate-operations.js';
@@ -66,6 +66,7 @@ export type {
   ClusterOperations,
   ControllerChangeOperations,
   DriftOperations,
+  DrillOperations,
   EventOperations,
   FactorProof,
   FirewallOperations,
@@ -133,6 +134,7 @@ export interface OperationTypes
     ApiTokenOperations,
     SecondFactorOperations,
     BackupOperations,
+    DrillOperations,
     RolloutOperations,
     RecoveryOperations,
     MaintenanceOperations,

@@ -1,4 +1,4 @@
-import type { DataBackupView } from '../api/views/backup-views.js';
+import type { DataBackupView, DrillView } from '../api/views/backup-views.js';
 import type { StatusView } from '../api/views/cluster-views.js';
 
 /** Why a service has no time of a backup. */
@@ -20,6 +20,7 @@ export interface DataRow {
   readonly lastAt: number | null;
   readonly leftHostAt: number | null;
   readonly state: DataBackupView['state'];
+  readonly drill: DrillView | undefined;
 }
 
 /** A row's state for people. */
@@ -38,8 +39,9 @@ export const dataStateTexts: Readonly<Record<DataRow['state'], string>> = {
 export function dataRows({
   backup,
   dataBackups = [],
+  drills = [],
   notices = [],
-}: Pick<StatusView, 'backup' | 'dataBackups' | 'notices'>): DataRow[] {
+}: Pick<StatusView, 'backup' | 'dataBackups' | 'drills' | 'notices'>): DataRow[] {
   const { lastGoodAt: lastAt = null, leftHostAt = null, isPaused } = backup ?? {};
   const has = (wanted: string) => notices.some(({ code }) => code === wanted);
   const stateOf = (): DataRow['state'] => {
@@ -49,7 +51,7 @@ export function dataRows({
     if (lastAt === null) return 'none';
     return leftHostAt === null ? 'local' : 'ok';
   };
-  return [
+  const rows = [
     { service: null, data: 'spec, secrets, users', lastAt, leftHostAt, state: stateOf() },
     ...dataBackups.map(({ data = 'database', leftHostAt = null, ...rest }) => ({
       ...rest,
@@ -57,4 +59,5 @@ export function dataRows({
       leftHostAt,
     })),
   ];
+  return rows.map((row) => ({ ...row, drill: drills.find(({ service }) => service === row.service) }));
 }

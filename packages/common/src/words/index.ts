@@ -21,6 +21,7 @@ export * from './backup-words.js';
 export * from './capitalized.js';
 export * from './container-metrics.js';
 export * from './drained-words.js';
+export * from './drill-words.js';
 export * from './escape-invisible.js';
 export * from './failure-reason.js';
 export * from './history-words.js';

@@ -1,4 +1,4 @@
-import type { TaskRunView, TaskView } from '../api/views/task-views.js';
+import type { TaskRunView, TaskTrialView, TaskView } from '../api/views/task-views.js';
 
 /** When a task runs: `30 3 * * * Europe/Berlin, on one node`. */
 export function taskWhenWords({ beforeRollout, schedule, timeZone, nodes, takesInput }: TaskView): string {
@@ -8,8 +8,10 @@ export function taskWhenWords({ beforeRollout, schedule, timeZone, nodes, takesI
 }
 
 /** Why a run has its result; empty if there is nothing to add. */
-export function taskRunDetail({ detail, doubled }: TaskRunView): string {
-  return [detail, doubled && 'another node ran it too'].filter(Boolean).join('; ');
+export function taskRunDetail({ detail, doubled, trial }: TaskRunView): string {
+  return [detail, trial && `it ${trialWords(trial)}`, doubled && 'another node ran it too']
+    .filter(Boolean)
+    .join('; ');
 }
 
 /** How long a run took: `0.4 s`, `3 min 5 s`; `-` if that isn't known. */
@@ -35,4 +37,16 @@ export function parseRunTime(text: string): number | undefined {
   if (/^[1-9]\d{0,12}$/.test(text)) return Number(text);
   const [, seconds, nanoseconds] = /^([12]\d{9})(\d{4,9})$/.exec(text) ?? [];
   return seconds === undefined ? undefined : Number(seconds) * 1000 + Math.floor(Number(nanoseconds) / 1e6);
+}
+
+const trialOutcomes: Readonly<Record<TaskTrialView['outcome'], string>> = {
+  passed: 'passed its trial on a copy of the data',
+  'not-tried': "wasn't tried on a copy of the data",
+  failed: 'failed its trial on a copy of the data',
+  'old-broken': 'broke the old release in its trial on a copy of the data',
+};
+
+/** Continues a sentence about a task. */
+export function trialWords({ outcome, text }: TaskTrialView): string {
+  return `${trialOutcomes[outcome]}: ${text}`;
 }

@@ -45,7 +45,7 @@ export function BackupsPage({ user }: PageProps): JSX.Element {
       {isAdmin && backup?.destination != null && (
         <BackupFiles destination={backup.destination} lastGoodAt={backup.lastGoodAt} />
       )}
-      <DataList />
+      <DataList mayDrill={may(user.role, 'operator')} />
     </Page>
   );
 }

@@ -1,3 +1,4 @@
+import type { TaskRunView } from '@shoal/common';
 import t from 'tap';
 import { procedure } from '../../cluster/procedure.js';
 import { ApplicationScene, timeout } from './application-scene.js';
@@ -12,6 +13,9 @@ const migration = (number: number, body: string) =>
     `db/migrate/2099010100000${number}_step${number}.rb`,
     `class Step${number} < ActiveRecord::Migration[6.1]\n  def up\n    ${body}\n  end\nend\n`,
   );
+
+const lastTrial = async () =>
+  (await scene.cluster.ask<TaskRunView[]>('task', 'runs', 'redmine', 'migrate'))[0]?.trial;
 
 /** Posts a form with the token of the page that has it. */
 async function submit(host: 'web-1' | 'web-2', from: string, to: string, fields: string): Promise<string> {
@@ -61,6 +65,8 @@ t.test('a release with a migration fails no request, and keeps the attachment', 
   if (!t.same([code, failed], [0, 0])) t.comment(text);
   t.comment(`${failed} of ${sent} requests failed`);
   t.match(await rails('puts Project.column_names.last'), /^motto$/m);
+  t.match(await lastTrial(), { outcome: 'passed', text: 'the old and the new release' });
+  t.comment(`the trial added ${(await lastTrial())?.durationMs} ms`);
   t.match(await scene.curl('web-1', '/attachments/download/1/Gemfile.local'), /^200.*gem 'puma'/s);
   t.notMatch(await scene.shell('shoal status'), "can't write");
 });
@@ -78,7 +84,24 @@ t.test('a failed migration shows its error, also before its successful lines', {
   t.comment(text);
   t.same([code !== 0, failed], [true, 0]);
   t.match(text, /^failed on web-.*relation "missing" does not exist/ms);
+  t.match(await lastTrial(), { outcome: 'failed' });
   await scene.locally('rm db/migrate/*_step2.rb');
+});
+
+t.test('a migration that breaks the site stops before the real data changes', { timeout }, async (t) => {
+  migration(3, 'rename_table :news, :articles');
+  const { code, text, failed } = await scene.release(page, '/');
+  t.same([code, failed], [7, 0]);
+  t.match(text, "the new release doesn't work afterwards");
+  t.match(await rails('puts News.count'), /^0$/m);
+  await scene.locally('rm db/migrate/*_step3.rb');
+});
+
+t.test('a migration that changes rows passes, and changes them once', { timeout }, async (t) => {
+  migration(4, `execute "UPDATE projects SET name = name || '!'"`);
+  t.has(await scene.release(page, '/'), { code: 0, failed: 0 });
+  t.match(await lastTrial(), { outcome: 'passed' });
+  t.match(await rails('puts Project.first.name'), /^Shop!$/m);
 });
 
 t.test(

@@ -69,6 +69,7 @@ export function requestHandlers(deps: HandlerDeps): RequestHandlers {
     serviceReport: ({ service, report }) =>
       orError(async () => ({ rowsJson: JSON.stringify(await converger.serviceReport(service, report)) })),
     action: (request) => converger.runAction(request),
+    drill: async (request) => ({ result: await converger.drill(request) }),
     serviceFiles: ({ service }) =>
       orError(async () => ({ filesJson: JSON.stringify(await converger.serviceFiles(service)) })),
     leftovers: ({ service, purge }) =>

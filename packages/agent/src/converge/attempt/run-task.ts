@@ -1,4 +1,11 @@
-import { coded, messageOf, sha256, type TaskVerdict__Output } from '@shoal/common';
+import {
+  coded,
+  messageOf,
+  type SealedResult__Output,
+  sha256,
+  type TaskVerdict__Output,
+  taskVerdict,
+} from '@shoal/common';
 import { StepError } from '../../host/step-error.js';
 import { Interrupted, throwIfStopped } from '../context/signals.js';
 import type { RenderedService, RenderedTask } from '../model/rendered.js';
@@ -6,11 +13,18 @@ import { taskStep } from '../model/task-names.js';
 import type { RunName } from '../tasks/run-files.js';
 import type { AttemptContext } from './attempt-context.js';
 import { validateService } from './step-context.js';
+import { tryTask } from './try-task.js';
 
 const claimEveryMs = 1000;
 const lookEveryMs = 250;
 /** The events of a rollout are stored. Of a longer output, they get only the start and the end. */
 const mostStreamedLines = 100;
+
+/** By the outcome of a trial. */
+const refusalCodes: Readonly<Record<string, 'trial-failed' | 'trial-broke-old'>> = {
+  failed: 'trial-failed',
+  'old-broken': 'trial-broke-old',
+};
 
 const linesOf = (output: string): string[] => output.split('\n').filter((line) => line !== '');
 
@@ -37,7 +51,9 @@ export async function runBeforeRollout(
   const isStarted = (await tasks.look(run)) !== undefined;
   // A program that can't run at all gets a clearer error here.
   if (!isStarted) await validateService(service, step, attempt);
-  const answer = isStarted ? undefined : await claim(run, version, attempt);
+  const answer = isStarted ? undefined : await claim(run, version, service, attempt);
+  if (answer?.verdict === 'run' && answer.trial !== '')
+    progress.event(service.name, step, answer.trial === 'passed' ? 'output' : 'warning', answer.text);
   if (answer?.verdict === 'run') await tasks.start(run, 'rollout');
   progress.event(
     service.name,
@@ -45,22 +61,34 @@ export async function runBeforeRollout(
     'done',
     answer?.verdict === 'done' ? answer.text : await follow(run, attempt),
   );
-  if (before !== undefined && !task.oldVersionWorks && !answer?.isOutdated)
+  const oldVersionWorks = task.oldVersionWorks && answer?.trial !== 'old-broken';
+  if (before !== undefined && !oldVersionWorks && !answer?.isOutdated)
     await journal.append({ kind: 'migrated', service: service.name, step });
 }
 
-async function claim(run: RunName, version: string, attempt: AttemptContext): Promise<TaskVerdict__Output> {
+async function claim(
+  run: RunName,
+  version: string,
+  service: RenderedService,
+  attempt: AttemptContext,
+): Promise<TaskVerdict__Output> {
   const { host, signals, progress, tasks } = attempt;
+  let trial: SealedResult__Output | null = null;
   for (let shown = ''; ;) {
-    throwIfStopped(signals);
-    const answer = await tasks.claim({ ...run, version }).catch((thrown: unknown) => ({
-      verdict: 'wait',
-      text: messageOf(thrown),
-      isOutdated: false,
-      output: '',
-    }));
-    if (answer.verdict === 'refused')
-      throw new StepError(coded('task-refused', { detail: answer.text }), linesOf(answer.output));
+    // The controller must learn that a trial is over, because it holds the copies.
+    if (trial?.outcome !== 'canceled') throwIfStopped(signals);
+    const answer: TaskVerdict__Output = await tasks
+      .claim({ ...run, version, trial })
+      .catch((thrown: unknown) => taskVerdict('wait', messageOf(thrown)));
+    if (trial?.outcome === 'canceled') throwIfStopped(signals);
+    if (answer.verdict === 'try') {
+      trial = await tryTask(run.task, service, answer.copies, attempt);
+      continue;
+    }
+    if (answer.verdict === 'refused') {
+      const code = refusalCodes[answer.trial] ?? 'task-refused';
+      throw new StepError(coded(code, { detail: answer.text }), linesOf(answer.output));
+    }
     if (answer.verdict !== 'wait') return answer;
     if (answer.text !== shown)
       progress.event(run.service, taskStep(run.task), 'started', `waiting: ${answer.text}`);

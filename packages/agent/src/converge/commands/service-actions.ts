@@ -6,6 +6,7 @@ import {
   actionArguments,
   actionTimeoutMs,
   hasStream,
+  isCopyAction,
   type Redactor,
   ShoalError,
 } from '@shoal/common';
@@ -56,8 +57,8 @@ export class ServiceActions {
       const gone = { error: 'it was terminated, because its caller was away or the agent has restarted' };
       return { id, ...((await this.#streams.get(key)?.exchange(part)) ?? gone) };
     }
-    // An export can take hours, and must not hold up a failover.
-    const lock = stream === undefined ? service : `${service}/${task}`;
+    // An export or a drill can take hours, and must not hold up a failover.
+    const lock = stream === undefined && !isCopyAction(task) ? service : `${service}/${task}`;
     if (this.#busy.has(lock))
       return { id, ...(taskRun ? { error: 'the previous run is still in progress' } : { isBusy: true }) };
     this.#busy.add(lock);
@@ -107,7 +108,14 @@ export class ServiceActions {
       const shown = (line: string) =>
         (action.revealsSecrets ? line : redactor().text(line)).slice(0, longestLine);
       const durationMs = Math.round(host.clock.elapsed() - begun);
-      return { output: result.lines.map(shown).join('\n'), durationMs, error: failure ?? '', isPreview };
+      const output = result.lines.map(shown).join('\n');
+      return {
+        output,
+        durationMs,
+        error: failure ?? '',
+        isPreview,
+        ...(result.code !== null && { exitCode: result.code }),
+      };
     } finally {
       await rm(upload, { force: true });
     }

@@ -18,6 +18,8 @@ export interface ConvergePaths {
   readonly images: string;
   /** What is fetched before the node's turn. */
   readonly ahead: string;
+  /** Files that a drill has restored. */
+  readonly restored: string;
   /** Process ids and output of child processes. */
   readonly run: string;
   /** Detected drift, and since when. */
@@ -44,6 +46,7 @@ export function convergePaths(dataDir: string, supervisor: SupervisorKind = 'pro
     dryRun: join(own, 'dry-run'),
     images: join(own, 'images'),
     ahead: join(own, 'ahead'),
+    restored: join(own, 'restored'),
     run: join(dataDir, 'run'),
     drift: dataFile(dataDir, 'drift'),
     certificates,

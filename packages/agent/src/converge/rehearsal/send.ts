@@ -20,6 +20,8 @@ export interface RehearsalRequest {
   readonly mayUseLocalhost?: true;
   /** How long the answer may take to begin, if that is longer than usual. */
   readonly timeoutMs?: number;
+  /** A Unix socket to connect to in place of the origin. */
+  readonly socket?: string;
 }
 
 /** A script or stylesheet of a page. */
@@ -77,6 +79,7 @@ export async function send(question: RehearsalRequest, before?: Reply): Promise<
   const bodyMs = readMs[before?.body?.end === 'complete' ? 'expected' : 'usual'];
   // An answer that was just in time before must not fail for a little more.
   const answerMs = Math.max(usualAnswerMs, question.timeoutMs ?? 0, before?.status ? 2 * before.ms : 0);
+  if (question.socket !== undefined) return (await get(question, undefined, answerMs, bodyMs)).reply;
   const isSecure = question.headers?.['x-forwarded-proto'] === 'https';
   let result = await get(question, rehearsalAddress, answerMs, bodyMs);
   // Without a local address, it comes from the node's own, like the requests of a load balancer on this node.
@@ -124,7 +127,7 @@ interface Result {
 }
 
 function get(
-  { origin, host, path, publicPath = path, headers = {} }: RehearsalRequest,
+  { origin, host, path, publicPath = path, headers = {}, socket: socketPath }: RehearsalRequest,
   localAddress: string | undefined,
   answerMs: number,
   bodyMs: number,
@@ -147,6 +150,7 @@ function get(
     const request = (origin.startsWith('https:') ? getHttps : getHttp)(origin, {
       path,
       localAddress,
+      socketPath,
       agent: false,
       // As for health checks: the service is contacted by its address.
       rejectUnauthorized: false,

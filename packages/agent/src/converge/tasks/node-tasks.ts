@@ -4,6 +4,7 @@ import {
   type TaskClaim__Output,
   type TaskOutputPart,
   type TaskVerdict__Output,
+  taskVerdict,
 } from '@shoal/common';
 import { StepError } from '../../host/step-error.js';
 import { showActivity } from '../../supervise/systemctl.js';
@@ -89,14 +90,7 @@ export class NodeTasks {
 
   /** Without a controller, this host is the whole cluster. */
   async claim(claim: TaskClaim__Output): Promise<TaskVerdict__Output> {
-    return (
-      (await this.#options.controller?.claim(claim)) ?? {
-        verdict: 'run',
-        text: '',
-        isOutdated: false,
-        output: '',
-      }
-    );
+    return (await this.#options.controller?.claim(claim)) ?? taskVerdict('run');
   }
 
   /** Starts a task in force for an operator. Throws StepError. */

@@ -8,6 +8,7 @@ import { backupTable, backupText, dataTable } from '../../terminal/output/backup
 import { confirm } from '../../terminal/output/confirm.js';
 import { addRunFlags, localUser, type RunFlags, runOptions } from '../base/run-flags.js';
 import { downloadBackup, type SavedBackup } from './download-backup.js';
+import { addDrillCommand } from './drill.js';
 
 interface OpenFlags extends RunFlags {
   readonly key?: string;
@@ -141,7 +142,7 @@ export function addBackupCommands(program: Command): void {
     );
   command
     .command('status')
-    .description('List all data in the cluster, and when a backup of each last left its host')
+    .description('List all data in the cluster, with its last backup and its last restore drill')
     .action(
       action(async (context) => {
         context.show(
@@ -150,6 +151,7 @@ export function addBackupCommands(program: Command): void {
         );
       }),
     );
+  addDrillCommand(command);
   addOpenFlags(command.command('verify'))
     .description('Decrypt a backup and check it, without changing anything')
     .action(

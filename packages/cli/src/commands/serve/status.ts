@@ -1,6 +1,6 @@
 import type { AgentStatus } from '@shoal/agent';
 import { type StatusView, scopeText } from '@shoal/common';
-import { isNotable } from '@shoal/common/words';
+import { drillSummary, isNotable } from '@shoal/common/words';
 import type { Command } from 'commander';
 import { askAgent } from '../../client/agent-socket.js';
 import { action, type CommandContext } from '../../terminal/context.js';
@@ -36,8 +36,17 @@ function statusText(s: StatusView, paint: Palette): string {
       `leases      ${leases.map(([state, count]) => `${count} ${paintStatus(state, paint)}`).join(', ')}`,
     );
   if (s.demoTraffic) lines.push('traffic     from the demo itself. To stop it: shoal demo traffic off');
-  if (s.backup !== undefined) lines.push(`backup      controller: ${backupLine(s.backup)}`);
-  for (const one of s.dataBackups?.filter(isNotable) ?? []) lines.push(`            ${dataBackupLine(one)}`);
+  const restored = (owner: string | null, lastAt: number | null): string =>
+    lastAt === null
+      ? ''
+      : `; ${drillSummary(
+          s.drills?.find(({ service }) => service === owner),
+          Date.now(),
+        )}`;
+  if (s.backup !== undefined)
+    lines.push(`backup      controller: ${backupLine(s.backup)}${restored(null, s.backup.lastGoodAt)}`);
+  for (const one of s.dataBackups?.filter(isNotable) ?? [])
+    lines.push(`            ${dataBackupLine(one)}${restored(one.service, one.lastAt)}`);
   for (const { node, services, by, at } of s.drained.slice(0, shownDrained)) {
     const what = services.includes('*') ? 'all services' : services.map(printable).join(', ');
     const who = `${by === null ? '' : `, by ${printable(by)}`}${at === null ? '' : `, ${lasting(at)}`}`;

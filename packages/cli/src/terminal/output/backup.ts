@@ -1,6 +1,6 @@
 import type { BackupContentView, BackupFileView, BackupStatusView, DataBackupView } from '@shoal/common';
 import { formatBytes } from '@shoal/common';
-import { type DataRow, dataStateTexts, noBackupText } from '@shoal/common/words';
+import { type DataRow, dataStateTexts, drillSummary, noBackupText } from '@shoal/common/words';
 import { formatTable } from './table.js';
 import { ago, left, localTime, printable } from './text.js';
 
@@ -26,6 +26,10 @@ export function dataTable(rows: readonly DataRow[]): string {
     { heading: 'LAST BACKUP', cell: ({ lastAt }) => time(lastAt) },
     { heading: 'LEFT ITS HOST', cell: ({ leftHostAt }) => time(leftHostAt) },
     { heading: 'STATE', cell: ({ state }) => dataStateTexts[state] },
+    {
+      heading: 'DRILL',
+      cell: ({ lastAt, drill }) => (lastAt === null ? '-' : drillSummary(drill, Date.now())),
+    },
   ]);
 }
 

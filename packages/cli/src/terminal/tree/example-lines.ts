@@ -230,6 +230,8 @@ shoal backup --output cluster.backup
 shoal backup key > backup.key
 shoal backup ls
 shoal backup status
+shoal backup drill
+shoal backup drill db
 shoal backup verify cluster.backup --key backup.key
 shoal restore cluster.backup --key backup.key
 shoal recovery show

@@ -1,6 +1,20 @@
 import type { Base64 } from '../../base/numbers.js';
-import type { BackupFileView, BackupView } from '../views/backup-views.js';
+import type { BackupFileView, BackupView, DrillView } from '../views/backup-views.js';
 import type { NoInput } from './inputs.js';
+
+/** Restores into sealed copies, which prove backups. */
+export interface DrillOperations {
+  'backup.drill': {
+    input: {
+      /** Default: all services with backups. */
+      services?: readonly string[];
+      /** Include the controller's backup. Default: only without `services`. */
+      controller?: boolean;
+    };
+    /** The drills that were asked for. The status has their results. */
+    output: { drills: readonly DrillView[] };
+  };
+}
 
 /** Backups. They are restored on the controller's host, not through the API. */
 export interface BackupOperations {

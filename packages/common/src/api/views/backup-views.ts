@@ -46,6 +46,42 @@ export interface DataBackupView {
   readonly leftHostAt?: Timestamp | null;
 }
 
+/** What came of restoring a backup into a sealed copy. */
+export interface RestoreResultView {
+  /** `not-tried` says nothing about the backup: there is none yet, or its node is offline. */
+  readonly outcome: 'restored' | 'failed' | 'no-room' | 'not-tried';
+  /** What was found. */
+  readonly text: string;
+  /** The time of the restored data. */
+  readonly backupAt: Timestamp | null;
+  /** How long a recovery would take, without the checks. */
+  readonly seconds: number | null;
+}
+
+/** What an application did on the restored data. */
+export interface DrilledApplicationView {
+  readonly service: string;
+  readonly outcome: 'passed' | 'failed' | 'not-tried';
+  readonly text: string;
+}
+
+/** A drill that has ended. */
+export interface DrillResultView extends RestoreResultView {
+  readonly at: Timestamp;
+  readonly applications: readonly DrilledApplicationView[];
+}
+
+/** The drills of a service's backups, or of the controller's. */
+export interface DrillView {
+  /** Null: the controller. */
+  readonly service: string | null;
+  readonly state: 'idle' | 'queued' | 'running';
+  /** The last drill. Absent: none has run. */
+  readonly last?: DrillResultView;
+  /** The last one that has shown something about the backups: it has restored one, or failed. Absent: none has. */
+  readonly verdict?: DrillResultView;
+}
+
 /** How current the controller's backups are. */
 export interface BackupStatusView {
   /** When the last backup that passed its check was made; null: never. */

@@ -2,7 +2,7 @@ import type { Notice } from '../../base/errors/notice.js';
 import type { Integer, Timestamp } from '../../base/numbers.js';
 import type { Tier } from '../../license/tiers.js';
 import type { MemberView } from '../../model/template/member-view.js';
-import type { BackupStatusView, DataBackupView } from './backup-views.js';
+import type { BackupStatusView, DataBackupView, DrillView } from './backup-views.js';
 import type { ListedController } from './controller-view.js';
 import type { GitCommits } from './git-views.js';
 import type { GossipKeysView } from './gossip-key-views.js';
@@ -110,6 +110,8 @@ export interface StatusView {
   readonly drained: readonly DrainedNode[];
   readonly backup?: BackupStatusView;
   readonly dataBackups?: readonly DataBackupView[];
+  /** Of the backups that have had a drill, or wait for one. */
+  readonly drills?: readonly DrillView[];
   /** Absent with the embedded store. */
   readonly controllers?: readonly ListedController[];
   /** Absent: the cluster follows no Git branch. */

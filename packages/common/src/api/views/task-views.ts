@@ -20,6 +20,18 @@ export interface TaskRunView {
   readonly doubled?: boolean;
   /** What an operator added to the command. Absent: nothing. */
   readonly arguments?: readonly string[];
+  /** Absent: it had none. */
+  readonly trial?: TaskTrialView;
+}
+
+/** What a migration did on a copy of the data, before it ran. */
+export interface TaskTrialView {
+  /** `failed`: the migration, or the new release after it. `old-broken`: the release before it didn't work afterwards. */
+  readonly outcome: 'passed' | 'not-tried' | 'failed' | 'old-broken';
+  /** What was seen, or why nothing was. */
+  readonly text: string;
+  /** What it has added to the rollout. Absent: unknown. */
+  readonly durationMs?: Integer;
 }
 
 /** Whole lines of a run's output. */

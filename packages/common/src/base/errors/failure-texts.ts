@@ -46,6 +46,9 @@ export const failureTexts = {
   'task-result-unknown':
     'the result of the task {task} is unknown: {detail}. See: shoal task show {service} {run}',
   'task-failed': 'the task {task} failed: {detail}',
+  'trial-failed': '{detail}. The real data is unchanged',
+  'trial-broke-old':
+    '{detail}. The real data is unchanged. To migrate it anyway, with errors until all nodes have the new release: shoal rollout accept',
 
   // The change as a whole
   abandoned: 'another revision was requested, so this one was abandoned',

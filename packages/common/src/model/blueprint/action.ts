@@ -57,6 +57,18 @@ export interface ActionCall {
   readonly isConfirmed: boolean;
 }
 
+/** The action that restores the newest backup into a copy, checks it, and removes it. */
+export const drillAction = 'drill';
+/** The actions of a database that start a sealed copy for applications, and that remove it. */
+export const copyActions = { start: 'copy', remove: 'drop-copy' } as const;
+/** Their exit codes for a copy that doesn't fit, and for nothing to copy. */
+export const copyExitCodes = { noRoom: 75, notTried: 69 } as const;
+
+/** Whether an action is one of those. They leave the service alone, so they run beside its other actions. */
+export function isCopyAction(name: string): boolean {
+  return name === drillAction || name === copyActions.start || name === copyActions.remove;
+}
+
 /** The longest time for an action's command, ms. */
 export const longestActionMs: number = 24 * 3_600_000;
 

@@ -118,7 +118,7 @@ export interface ManifestCall extends CallOptions {
 
 /** A task of a service, with its defaults. */
 export interface ManifestTask
-  extends Pick<TaskSpec, 'command' | 'arguments' | 'input' | 'schedule'>,
+  extends Pick<TaskSpec, 'command' | 'arguments' | 'input' | 'schedule' | 'trial'>,
     Required<Pick<TaskSpec, 'timeZone' | 'nodes' | 'oldVersionWorks'>> {
   readonly name: string;
   readonly timeoutMs: number;

@@ -2,6 +2,7 @@ import type { PinnedImages } from '../../artifacts/images/image.js';
 import { formatDuration, parseDuration } from '../../base/config/duration.js';
 import type { DocumentPath } from '../../base/config/yaml-document.js';
 import { canonicalSchedule, isTimeZone, parseSchedule } from '../../base/time/schedule.js';
+import type { TaskVerdict__Output } from '../../wire/proto/index.js';
 import type { Blueprint } from '../blueprint/blueprint.js';
 import { isApplication, kindOf } from '../blueprint/kind.js';
 import { defaultNodeDeadline } from '../spec/gate-defaults.js';
@@ -12,6 +13,11 @@ import { resolveEachLayer } from './resolve-params.js';
 
 /** The longest output that is kept of a run, in bytes. */
 export const taskOutputBytes: number = 16_384;
+
+/** An answer to a node's claim of a task. */
+export function taskVerdict(verdict: string, text: string = ''): TaskVerdict__Output {
+  return { verdict, text, isOutdated: false, output: '', copies: null, trial: '' };
+}
 
 function timeoutMs({ timeout, beforeRollout }: TaskSpec): number {
   return parseDuration(timeout ?? (beforeRollout ? '4m' : '1h'));
@@ -32,6 +38,7 @@ export function compileTasks(
       ...{ name, command, timeZone, nodes, oldVersionWorks, timeoutMs: timeoutMs(task) },
       ...(task.arguments && { arguments: true }),
       ...(task.input && { input: true }),
+      ...(task.trial === false && { trial: false }),
       ...(schedule !== undefined && { schedule: canonicalSchedule(schedule) }),
       ...(task.beforeRollout && { version: serviceVersion(service, blueprint, images) }),
     };
@@ -93,6 +100,7 @@ function problems(task: TaskSpec, deadlineMs: number): Record<string, string | f
       (beforeRollout || schedule !== undefined || task.nodes === 'each') &&
       'not possible with "beforeRollout", "schedule" or "nodes: each". Such a task runs by hand, on one node',
     oldVersionWorks: task.oldVersionWorks && !beforeRollout && 'needs "beforeRollout: true"',
+    trial: task.trial !== undefined && !beforeRollout && 'needs "beforeRollout: true"',
     timeout:
       limitMs < 1000
         ? 'expected at least 1s'

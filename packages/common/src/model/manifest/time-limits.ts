@@ -8,6 +8,8 @@ import type { ManifestService } from './manifest.js';
 /** The longest stop that fits into the usual deadlines, ms. */
 export const usualStopMs: number = 90_000;
 const usualStartMs = 60_000;
+/** What a trial may take besides its migration, for the copies and the starts of the releases, ms. */
+export const trialOverheadMs: number = 600_000;
 
 /** Replaces `{{ params.NAME }}` at a key with the parameter's value. */
 export function withDuration<T extends object>(holder: T, key: keyof T, params: Params): T {
@@ -29,13 +31,21 @@ export function compileExtraTime(blueprint: Blueprint, params: Params): number {
 /** By how much the deadline of a node with these services is extended, ms. Of equal names, the slowest counts. */
 export function extraTimeOf(services: readonly ManifestService[]): number {
   const longest = new Map<string, number>();
-  for (const { name, process, params, extraTimeMs = 0 } of services) {
+  for (const service of services) {
+    const { name, process, params, extraTimeMs = 0 } = service;
     // These aren't in `extraTimeMs`, so that the manifests of stored revisions keep their hashes.
     const { startTimeout, stopTimeout } = process.container ?? {};
-    const ms = extraTimeMs + restartsMs(startTimeout, stopTimeout, params);
+    const ms = extraTimeMs + restartsMs(startTimeout, stopTimeout, params) + trialsMs(service);
     if (ms > (longest.get(name) ?? 0)) longest.set(name, ms);
   }
   return [...longest.values()].reduce((sum, ms) => sum + ms, 0);
+}
+
+/** The time for trying a service's migrations on copies of its databases. */
+function trialsMs({ tasks = [], addresses = [] }: ManifestService): number {
+  if (!addresses.some(({ proxy }) => proxy)) return 0;
+  const tried = tasks.filter(({ version, trial }) => version !== undefined && trial !== false);
+  return tried.reduce((sum, { timeoutMs }) => sum + timeoutMs + trialOverheadMs, 0);
 }
 
 /** The time for a restart, and for another in a rollback, if parameters allow more than usual. */

@@ -101,6 +101,7 @@ const task: JsonSchema = {
     input: { type: 'boolean' },
     beforeRollout: { type: 'boolean' },
     oldVersionWorks: { type: 'boolean' },
+    trial: { type: 'boolean' },
     schedule: { type: 'string', maxLength: 500 },
     timeZone: { type: 'string' },
     nodes: { type: 'string', enum: ['one', 'each'] },

@@ -37,6 +37,8 @@ export interface TaskSpec {
   readonly beforeRollout?: boolean;
   /** The version before still works after it, so a failed rollout can be undone. Default: false. */
   readonly oldVersionWorks?: boolean;
+  /** It is tried on a copy of the service's databases first. Default: true. */
+  readonly trial?: boolean;
   /** A cron expression. Default: none. */
   readonly schedule?: string;
   /** Default `UTC`. */

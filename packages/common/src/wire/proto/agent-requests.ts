@@ -12,6 +12,8 @@ const table = {
   findPrograms: { response: 'programsResult', timeoutMs: 90_000, bareId: true },
   serviceReport: { response: 'serviceReportResult', capability: 'makesReports' },
   action: { response: 'actionResult', capability: 'runsApplications' },
+  // It may have to restore large folders.
+  drill: { response: 'drillResult', timeoutMs: 86_400_000 },
   serviceFiles: { response: 'serviceFilesResult', timeoutMs: 25_000 },
   leftovers: { response: 'leftoversResult', timeoutMs: 60_000 },
   findData: { response: 'findDataResult', timeoutMs: 5000 },

@@ -129,12 +129,15 @@ export type { AddressRequest, AddressRequest__Output } from './generated/shoal/v
 export type { AddressResult, AddressResult__Output } from './generated/shoal/v1/AddressResult.js';
 export type { CertificateSupply, CertificateSupply__Output } from './generated/shoal/v1/CertificateSupply.js';
 export type { Checkpoint, Checkpoint__Output } from './generated/shoal/v1/Checkpoint.js';
+export type { DatabaseCopies__Output } from './generated/shoal/v1/DatabaseCopies.js';
 export type { DrainAnswer__Output } from './generated/shoal/v1/DrainAnswer.js';
 export type { DrainQuestion } from './generated/shoal/v1/DrainQuestion.js';
+export type { DrillRequest__Output } from './generated/shoal/v1/DrillRequest.js';
 export type { HostNames, HostNames__Output } from './generated/shoal/v1/HostNames.js';
 export type { KeptCheckpoint, KeptCheckpoint__Output } from './generated/shoal/v1/KeptCheckpoint.js';
 export type { LeftoversRequest__Output } from './generated/shoal/v1/LeftoversRequest.js';
 export type { LeftoversResult } from './generated/shoal/v1/LeftoversResult.js';
+export type { SealedResult__Output } from './generated/shoal/v1/SealedResult.js';
 export type { ServiceFilesRequest__Output } from './generated/shoal/v1/ServiceFilesRequest.js';
 export type { ServiceFilesResult } from './generated/shoal/v1/ServiceFilesResult.js';
 export type { SignedCertificate, SignedCertificate__Output } from './generated/shoal/v1/SignedCertificate.js';

@@ -6,6 +6,7 @@ import { Link } from '../../ui/link.js';
 import { Section } from '../../ui/page.js';
 import { type Column, Table } from '../../ui/table.js';
 import { Time } from '../../ui/text.js';
+import { DrillButton, DrillCell } from './drill-cell.js';
 
 const columns: readonly Column<DataRow>[] = [
   {
@@ -18,17 +19,23 @@ const columns: readonly Column<DataRow>[] = [
   { heading: 'Last backup', cell: ({ lastAt }) => <Time at={lastAt} none="–" /> },
   { heading: 'Left its host', cell: ({ leftHostAt }) => <Time at={leftHostAt} none="–" /> },
   { heading: 'State', cell: ({ state }) => dataStateTexts[state] },
+  { heading: 'Restore drill', cell: (row) => <DrillCell row={row} /> },
 ];
+const actions: Column<DataRow> = {
+  heading: 'Actions',
+  kind: 'actions',
+  cell: (row) => <DrillButton row={row} />,
+};
 
 /** All data in the cluster, and how current its backups are. */
-export function DataList(): JSX.Element | null {
+export function DataList({ mayDrill }: { mayDrill: boolean }): JSX.Element | null {
   const status = useStore(cluster, (state) => state.status);
   if (!status) return null;
   return (
     <Section title="All data" class="maintenance">
       <Table
         caption="All data"
-        columns={columns}
+        columns={mayDrill ? [...columns, actions] : columns}
         rows={dataRows(status)}
         rowKey={({ service }) => service ?? ''}
       />

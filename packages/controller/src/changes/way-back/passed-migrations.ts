@@ -1,4 +1,5 @@
 import { type Loss, serviceVersion } from '@shoal/common';
+import { trialWords } from '@shoal/common/words';
 import { entryOf } from '../../fleet/nodes/service-targets.js';
 import { lastMigration } from '../../fleet/tasks/decide-claim.js';
 import { tasksIn } from '../../fleet/tasks/rollout-tasks.js';
@@ -32,8 +33,10 @@ export function passedMigrations(
       run === undefined || run.version === release || (then?.version === undefined && run.notedAt < since);
     // `oldVersionWorks` only promises that of the version just before.
     const before = lastMigration(ofTask.filter(({ version }) => version !== last.version));
-    if (fits(last) || (now?.oldVersionWorks && fits(before))) return [];
-    const text = `The task ${last.task} has migrated the data of ${service} for a later release, and this one may not work with it.`;
+    const trial = fits(before) ? last.trial : undefined;
+    if (fits(last) || (now?.oldVersionWorks && fits(before) && trial?.outcome !== 'old-broken')) return [];
+    const seen = trial && trial.outcome !== 'not-tried' ? ` That task ${trialWords(trial)}.` : '';
+    const text = `The task ${last.task} has migrated the data of ${service} for a later release, and this one may not work with it.${seen}`;
     return { kind: 'migration', service, text };
   });
 }

@@ -10,7 +10,7 @@ import {
   seeAction,
   upgradeAction,
 } from '@shoal/common';
-import { canAccept } from './after-task.js';
+import { brokeOldRelease, canAccept } from './after-task.js';
 import { nodeNames } from './node-names.js';
 import { requestWords, restoreCommand } from './requests.js';
 import { nodesAwaitingUpgrade, type RolloutNode, type RolloutState } from './state.js';
@@ -256,6 +256,9 @@ function endWords(state: RolloutState, newest: number): Words {
       ? [restoreAction(state, revision, 'Apply this revision again')]
       : [
           ...(canAccept(state) ? [action(state, 'accept')] : []),
+          ...(brokeOldRelease(state)
+            ? [action(state, 'accept', 'If the old release may fail until it is replaced, migrate anyway')]
+            : []),
           ...(isRejected(state) || migrated.length > 0 ? [correctAction(revision)] : []),
           ...(migrated.length > 0
             ? [restoreAction(state, state.from, 'Or, if the old version still works, restore it')]

@@ -30,6 +30,8 @@ export interface Policy {
   readonly isUndo?: true;
   /** An operator has accepted a refused version, so only health is checked. */
   readonly isAccepted?: true;
+  /** An operator has accepted that its migration breaks the release before. */
+  readonly breaksOldRelease?: true;
   /** It is a command about these services, and takes nothing along that other failures have left. Absent: a whole spec. */
   readonly only?: readonly string[];
   /** It waits neither for the limit of rollouts, nor for services that it needs or that need it. */

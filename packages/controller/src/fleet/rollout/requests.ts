@@ -6,7 +6,7 @@ import {
   utcTime,
 } from '@shoal/common';
 import type { TargetChange } from '../nodes/targets.js';
-import { canAccept, withTaskRules } from './after-task.js';
+import { brokeOldRelease, canAccept, withTaskRules } from './after-task.js';
 import { nextTarget } from './offer-next.js';
 import type { Advance, Observation, RolloutNode, RolloutState } from './state.js';
 import { afterPause, withoutTurn, withTurn } from './state.js';
@@ -139,11 +139,12 @@ function promote(before: RolloutState, state: RolloutState, { verdicts }: Observ
 }
 
 function accepted(before: RolloutState, state: RolloutState): RolloutState {
+  if (brokeOldRelease(before)) return { ...state, policy: { ...state.policy, breaksOldRelease: true } };
   if (canAccept(before)) return { ...state, policy: { ...state.policy, isAccepted: true, watchMs: 0 } };
   throw refuse(
     before,
     'rollout-nothing-to-accept',
-    'no version was refused for its answers after its task had run',
+    'no version was refused for its answers after its task had run, and no migration for breaking the old release',
     `Show it: shoal rollout show --revision ${before.revision}`,
   );
 }

@@ -63,8 +63,10 @@ export function migrations(
   return async (from, revision) => {
     if (from === 0) return [];
     const lasting = newVersions(await manifests.content(from), await manifests.content(revision)).filter(
-      ({ service, task, version, preventsUndo }) =>
-        preventsUndo && lastMigration(runs.of(service, task))?.version === version,
+      ({ service, task, version, preventsUndo }) => {
+        const last = lastMigration(runs.of(service, task));
+        return last?.version === version && (preventsUndo || last.trial?.outcome === 'old-broken');
+      },
     );
     return [...new Set(lasting.map(({ service }) => service))];
   };

@@ -19,7 +19,13 @@ t.test("a worker that must not run its application's migration waits until that 
     now: () => 0,
   } as unknown as TaskReportsDeps);
   const claim = () =>
-    reports.claim('jobs', { id: 'a'.repeat(12), service: 'worker', task: 'migrate', version: 'v2' });
+    reports.claim('jobs', {
+      id: 'a'.repeat(12),
+      service: 'worker',
+      task: 'migrate',
+      version: 'v2',
+      trial: null,
+    });
   t.match(await claim(), { verdict: 'wait', text: 'migrate of shop must run first' });
   runs.push({ version: 'v2', result: 'succeeded' });
   t.match(await claim(), { verdict: 'done' });

@@ -504,6 +504,7 @@ export function createFakeParts(store: Store = new MemoryStore()): FakeParts {
     additions: fakeAdditions,
     accountFactors: fakeFactors,
     backups: fakeBackups,
+    drills: { request: () => [{ service: 'db', state: 'queued' }] },
     settingsSection: fakeSettings,
     defaults: { list: async () => ({ defaults: [] }), enable: async () => ({ defaults: [] }) },
     blueprintUpdater: {

@@ -33,6 +33,7 @@ import type { StatStorage } from '../../observe/telemetry/storage.js';
 import { type ContainedFailures, failureNotice } from '../../records/feature/contained-failures.js';
 import type { Backups } from '../../recovery/backup/backups.js';
 import { dataBackupNotices, dataBackups } from '../../recovery/backup/data-backups.js';
+import type { Drills } from '../../recovery/drills/drills.js';
 import { hostNotices } from './host-notices.js';
 import { nodeNotices } from './node-notices.js';
 import { isUnsettled, rolloutNotices } from './rollout-notices.js';
@@ -60,6 +61,7 @@ export interface StatusDeps {
   readonly listControllers: () => ControllersView;
   readonly takeover: Pick<Takeover, 'view'>;
   readonly backups: Pick<Backups, 'view'>;
+  readonly drills: Pick<Drills, 'views'>;
   readonly gitSource: Pick<GitSource, 'view'>;
   readonly hosts: () => readonly HostCondition[];
   /** The notices of all features. */
@@ -115,6 +117,7 @@ export class ClusterStatus {
       drained: drains.all(),
       backup: this.#deps.backups.view(),
       dataBackups: data,
+      drills: this.#deps.drills.views(),
       ...(listed.store === 'etcd' ? { controllers: listed.controllers } : {}),
       ...(git && {
         git: { running: git.running, rollingOut: git.rollingOut, waiting: git.waiting, paused: git.paused },
@@ -199,6 +202,12 @@ function within(deps: StatusDeps, scope: ResolvedScope): StatusDeps {
     listControllers,
     takeover,
     backups,
+    drills: {
+      views: () =>
+        deps.drills
+          .views()
+          .filter(({ service }) => service !== null && scopeListHas(scope.scope.services, service)),
+    },
     gitSource: { view: () => gitSource.view(true) },
     failures,
     now,

@@ -19,12 +19,12 @@ import {
 } from '@shoal/common';
 import type { Actor } from '../../base/callers/actor.js';
 import type { ResolvedScope } from '../../base/callers/resolved-scope.js';
+import { chooseNode } from '../../fleet/nodes/choose-node.js';
 import type { Nodes } from '../../fleet/nodes/nodes.js';
 import type { Rollouts } from '../../fleet/rollout/rollouts.js';
 import { unhealthyService } from '../maintenance/conditions.js';
 import type { MaintenanceKind, MaintenanceRequest } from '../maintenance/kind.js';
 import type { Maintenance } from '../maintenance/maintenance.js';
-import { chooseNode } from './choose-node.js';
 import { exchangePart, partMs } from './exchange-part.js';
 
 /** The agent drains the one service itself. An unhealthy one is what people restart, so it takes part. */

@@ -16,13 +16,13 @@ import {
 } from '@shoal/common';
 import type { Actor } from '../../base/callers/actor.js';
 import type { ResolvedScope } from '../../base/callers/resolved-scope.js';
+import { chooseNode } from '../../fleet/nodes/choose-node.js';
 import type { Nodes } from '../../fleet/nodes/nodes.js';
 import type { Rollouts } from '../../fleet/rollout/rollouts.js';
 import { type ServiceTask, tasksIn } from '../../fleet/tasks/rollout-tasks.js';
 import { begunRun, mayBeRunning, type RunRecord, runView } from '../../fleet/tasks/run-record.js';
 import type { TaskRuns } from '../../fleet/tasks/task-runs.js';
 import type { RevisionContent } from '../../records/manifests/manifests.js';
-import { chooseNode } from '../service-control/choose-node.js';
 import { exchangePart } from '../service-control/exchange-part.js';
 import { checkRequest } from './check-request.js';
 import { doubledRuns, scheduledTimes } from './missed-runs.js';

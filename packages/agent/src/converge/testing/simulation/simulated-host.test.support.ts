@@ -7,6 +7,7 @@ import {
   manifestHash,
   type OfferPart,
   surgeTag,
+  taskVerdict,
 } from '@shoal/common';
 import { systemClock } from '../../../host/clock.js';
 import type { CommandOptions, CommandResult } from '../../../host/command.js';
@@ -225,7 +226,7 @@ export class SimulatedHost {
           [...this.#runs.values()].some((run) => run.version === version && run.result === result);
         const verdict = has('succeeded') ? 'done' : 'run';
         if (verdict === 'run') this.#runs.set(id, { version });
-        return { verdict, text: '', isOutdated: false, output: '' };
+        return taskVerdict(verdict);
       },
       report: async ({ id, result }) =>
         this.process.isKilled ? never() : Object.assign(this.#runs.get(id) ?? {}, { result }),

@@ -656,6 +656,8 @@ export const controllerReasons = {
   'backup-invalid': 'invalid_input',
   /** The backup was changed, or is incomplete. */
   'backup-damaged': 'invalid_input',
+  /** A restore drill has failed, had no room, or wasn't tried. Its line in the output says why. */
+  'drill-failed': 'failed_precondition',
   /** A newer version of Shoal made the backup. Install that version first. */
   'backup-newer': 'failed_precondition',
   /** The backup is from another cluster than the one that this controller manages. */

@@ -23,12 +23,15 @@ import type { CheckResult as _shoal_v1_CheckResult, CheckResult__Output as _shoa
 import type { Checkpoint as _shoal_v1_Checkpoint, Checkpoint__Output as _shoal_v1_Checkpoint__Output } from './shoal/v1/Checkpoint.js';
 import type { CompressedManifest as _shoal_v1_CompressedManifest, CompressedManifest__Output as _shoal_v1_CompressedManifest__Output } from './shoal/v1/CompressedManifest.js';
 import type { ControllerMessage as _shoal_v1_ControllerMessage, ControllerMessage__Output as _shoal_v1_ControllerMessage__Output } from './shoal/v1/ControllerMessage.js';
+import type { DatabaseCopies as _shoal_v1_DatabaseCopies, DatabaseCopies__Output as _shoal_v1_DatabaseCopies__Output } from './shoal/v1/DatabaseCopies.js';
 import type { Drain as _shoal_v1_Drain, Drain__Output as _shoal_v1_Drain__Output } from './shoal/v1/Drain.js';
 import type { DrainAnswer as _shoal_v1_DrainAnswer, DrainAnswer__Output as _shoal_v1_DrainAnswer__Output } from './shoal/v1/DrainAnswer.js';
 import type { DrainQuestion as _shoal_v1_DrainQuestion, DrainQuestion__Output as _shoal_v1_DrainQuestion__Output } from './shoal/v1/DrainQuestion.js';
 import type { DrainedBalancer as _shoal_v1_DrainedBalancer, DrainedBalancer__Output as _shoal_v1_DrainedBalancer__Output } from './shoal/v1/DrainedBalancer.js';
 import type { Drift as _shoal_v1_Drift, Drift__Output as _shoal_v1_Drift__Output } from './shoal/v1/Drift.js';
 import type { Drifts as _shoal_v1_Drifts, Drifts__Output as _shoal_v1_Drifts__Output } from './shoal/v1/Drifts.js';
+import type { DrillRequest as _shoal_v1_DrillRequest, DrillRequest__Output as _shoal_v1_DrillRequest__Output } from './shoal/v1/DrillRequest.js';
+import type { DrillResult as _shoal_v1_DrillResult, DrillResult__Output as _shoal_v1_DrillResult__Output } from './shoal/v1/DrillResult.js';
 import type { EarlierRequests as _shoal_v1_EarlierRequests, EarlierRequests__Output as _shoal_v1_EarlierRequests__Output } from './shoal/v1/EarlierRequests.js';
 import type { EnrollRequest as _shoal_v1_EnrollRequest, EnrollRequest__Output as _shoal_v1_EnrollRequest__Output } from './shoal/v1/EnrollRequest.js';
 import type { EnrollmentClient as _shoal_v1_EnrollmentClient, EnrollmentDefinition as _shoal_v1_EnrollmentDefinition } from './shoal/v1/Enrollment.js';
@@ -92,6 +95,7 @@ import type { RepairResult as _shoal_v1_RepairResult, RepairResult__Output as _s
 import type { RepairedStep as _shoal_v1_RepairedStep, RepairedStep__Output as _shoal_v1_RepairedStep__Output } from './shoal/v1/RepairedStep.js';
 import type { Retry as _shoal_v1_Retry, Retry__Output as _shoal_v1_Retry__Output } from './shoal/v1/Retry.js';
 import type { RollbackFailure as _shoal_v1_RollbackFailure, RollbackFailure__Output as _shoal_v1_RollbackFailure__Output } from './shoal/v1/RollbackFailure.js';
+import type { SealedResult as _shoal_v1_SealedResult, SealedResult__Output as _shoal_v1_SealedResult__Output } from './shoal/v1/SealedResult.js';
 import type { SealedSecret as _shoal_v1_SealedSecret, SealedSecret__Output as _shoal_v1_SealedSecret__Output } from './shoal/v1/SealedSecret.js';
 import type { ServiceCertificate as _shoal_v1_ServiceCertificate, ServiceCertificate__Output as _shoal_v1_ServiceCertificate__Output } from './shoal/v1/ServiceCertificate.js';
 import type { ServiceChangeState as _shoal_v1_ServiceChangeState, ServiceChangeState__Output as _shoal_v1_ServiceChangeState__Output } from './shoal/v1/ServiceChangeState.js';
@@ -168,12 +172,15 @@ export interface ProtoGrpcType {
       CompressedManifest: MessageTypeDefinition<_shoal_v1_CompressedManifest, _shoal_v1_CompressedManifest__Output>
       ControllerMessage: MessageTypeDefinition<_shoal_v1_ControllerMessage, _shoal_v1_ControllerMessage__Output>
       ConvergeState: EnumTypeDefinition
+      DatabaseCopies: MessageTypeDefinition<_shoal_v1_DatabaseCopies, _shoal_v1_DatabaseCopies__Output>
       Drain: MessageTypeDefinition<_shoal_v1_Drain, _shoal_v1_Drain__Output>
       DrainAnswer: MessageTypeDefinition<_shoal_v1_DrainAnswer, _shoal_v1_DrainAnswer__Output>
       DrainQuestion: MessageTypeDefinition<_shoal_v1_DrainQuestion, _shoal_v1_DrainQuestion__Output>
       DrainedBalancer: MessageTypeDefinition<_shoal_v1_DrainedBalancer, _shoal_v1_DrainedBalancer__Output>
       Drift: MessageTypeDefinition<_shoal_v1_Drift, _shoal_v1_Drift__Output>
       Drifts: MessageTypeDefinition<_shoal_v1_Drifts, _shoal_v1_Drifts__Output>
+      DrillRequest: MessageTypeDefinition<_shoal_v1_DrillRequest, _shoal_v1_DrillRequest__Output>
+      DrillResult: MessageTypeDefinition<_shoal_v1_DrillResult, _shoal_v1_DrillResult__Output>
       EarlierRequests: MessageTypeDefinition<_shoal_v1_EarlierRequests, _shoal_v1_EarlierRequests__Output>
       EnrollRequest: MessageTypeDefinition<_shoal_v1_EnrollRequest, _shoal_v1_EnrollRequest__Output>
       /**
@@ -248,6 +255,7 @@ export interface ProtoGrpcType {
       RepairedStep: MessageTypeDefinition<_shoal_v1_RepairedStep, _shoal_v1_RepairedStep__Output>
       Retry: MessageTypeDefinition<_shoal_v1_Retry, _shoal_v1_Retry__Output>
       RollbackFailure: MessageTypeDefinition<_shoal_v1_RollbackFailure, _shoal_v1_RollbackFailure__Output>
+      SealedResult: MessageTypeDefinition<_shoal_v1_SealedResult, _shoal_v1_SealedResult__Output>
       SealedSecret: MessageTypeDefinition<_shoal_v1_SealedSecret, _shoal_v1_SealedSecret__Output>
       ServiceCertificate: MessageTypeDefinition<_shoal_v1_ServiceCertificate, _shoal_v1_ServiceCertificate__Output>
       ServiceChangeState: MessageTypeDefinition<_shoal_v1_ServiceChangeState, _shoal_v1_ServiceChangeState__Output>

@@ -56,6 +56,11 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
       },
       backup: { $ref: '#/components/schemas/BackupStatus' },
       dataBackups: { type: 'array', items: { $ref: '#/components/schemas/DataBackup' } },
+      drills: {
+        type: 'array',
+        items: { $ref: '#/components/schemas/Drill' },
+        description: 'Of the backups that have had a drill, or wait for one.',
+      },
       controllers: {
         type: 'array',
         items: { $ref: '#/components/schemas/ListedController' },
@@ -572,6 +577,63 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
       },
     },
     required: ['service', 'state', 'lastAt'],
+    additionalProperties: false,
+  },
+  Drill: {
+    description: "The drills of a service's backups, or of the controller's.",
+    type: 'object',
+    properties: {
+      service: { anyOf: [{ type: 'string' }, { type: 'null' }], description: 'Null: the controller.' },
+      state: { type: 'string', enum: ['idle', 'queued', 'running'] },
+      last: {
+        $ref: '#/components/schemas/DrillResult',
+        description: 'The last drill. Absent: none has run.',
+      },
+      verdict: {
+        $ref: '#/components/schemas/DrillResult',
+        description:
+          'The last one that has shown something about the backups: it has restored one, or failed. Absent: none has.',
+      },
+    },
+    required: ['service', 'state'],
+    additionalProperties: false,
+  },
+  DrillResult: {
+    description: 'A drill that has ended.',
+    type: 'object',
+    properties: {
+      outcome: {
+        type: 'string',
+        enum: ['restored', 'failed', 'no-room', 'not-tried'],
+        description: '`not-tried` says nothing about the backup: there is none yet, or its node is offline.',
+      },
+      text: { type: 'string', description: 'What was found.' },
+      backupAt: {
+        anyOf: [
+          { type: 'integer', description: 'Milliseconds since the epoch.', format: 'epoch-ms', minimum: 0 },
+          { type: 'null' },
+        ],
+        description: 'The time of the restored data.',
+      },
+      seconds: {
+        anyOf: [{ type: 'number' }, { type: 'null' }],
+        description: 'How long a recovery would take, without the checks.',
+      },
+      at: { type: 'integer', description: 'Milliseconds since the epoch.', format: 'epoch-ms', minimum: 0 },
+      applications: { type: 'array', items: { $ref: '#/components/schemas/DrilledApplication' } },
+    },
+    required: ['outcome', 'text', 'backupAt', 'seconds', 'at', 'applications'],
+    additionalProperties: false,
+  },
+  DrilledApplication: {
+    description: 'What an application did on the restored data.',
+    type: 'object',
+    properties: {
+      service: { type: 'string' },
+      outcome: { type: 'string', enum: ['passed', 'failed', 'not-tried'] },
+      text: { type: 'string' },
+    },
+    required: ['service', 'outcome', 'text'],
     additionalProperties: false,
   },
   ListedController: {
@@ -2236,8 +2298,25 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
         items: { type: 'string' },
         description: 'What an operator added to the command. Absent: nothing.',
       },
+      trial: { $ref: '#/components/schemas/TaskTrial', description: 'Absent: it had none.' },
     },
     required: ['id', 'service', 'task', 'node', 'trigger', 'result', 'startedAt', 'durationMs', 'detail'],
+    additionalProperties: false,
+  },
+  TaskTrial: {
+    description: 'What a migration did on a copy of the data, before it ran.',
+    type: 'object',
+    properties: {
+      outcome: {
+        type: 'string',
+        enum: ['passed', 'not-tried', 'failed', 'old-broken'],
+        description:
+          "`failed`: the migration, or the new release after it. `old-broken`: the release before it didn't work afterwards.",
+      },
+      text: { type: 'string', description: 'What was seen, or why nothing was.' },
+      durationMs: { type: 'integer', description: 'What it has added to the rollout. Absent: unknown.' },
+    },
+    required: ['outcome', 'text'],
     additionalProperties: false,
   },
   TaskOutputPart: {
@@ -9168,6 +9247,29 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
       type: 'object',
       properties: { key: { type: 'string', description: 'An age identity. Secret.' } },
       required: ['key'],
+      additionalProperties: false,
+    },
+  },
+  'backup.drill': {
+    input: {
+      type: 'object',
+      properties: {
+        services: {
+          type: 'array',
+          items: { type: 'string' },
+          description: 'Default: all services with backups.',
+        },
+        controller: {
+          type: 'boolean',
+          description: "Include the controller's backup. Default: only without `services`.",
+        },
+      },
+      additionalProperties: false,
+    },
+    output: {
+      type: 'object',
+      properties: { drills: { type: 'array', items: { $ref: '#/components/schemas/Drill' } } },
+      required: ['drills'],
       additionalProperties: false,
     },
   },

@@ -27,7 +27,12 @@ export interface ActionResult {
    * The command has exited with the action's `previewExitCode`.
    */
   'isPreview'?: (boolean);
+  /**
+   * Of the command. Absent: it didn't exit by itself.
+   */
+  'exitCode'?: (number);
   '_nextOffset'?: "nextOffset";
+  '_exitCode'?: "exitCode";
 }
 
 export interface ActionResult__Output {
@@ -54,5 +59,10 @@ export interface ActionResult__Output {
    * The command has exited with the action's `previewExitCode`.
    */
   'isPreview': (boolean);
+  /**
+   * Of the command. Absent: it didn't exit by itself.
+   */
+  'exitCode'?: (number);
   '_nextOffset'?: "nextOffset";
+  '_exitCode'?: "exitCode";
 }

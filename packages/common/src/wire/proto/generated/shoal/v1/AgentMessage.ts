@@ -21,6 +21,7 @@ import type { OpenRequestsResult as _shoal_v1_OpenRequestsResult, OpenRequestsRe
 import type { FindDataResult as _shoal_v1_FindDataResult, FindDataResult__Output as _shoal_v1_FindDataResult__Output } from '../../shoal/v1/FindDataResult.js';
 import type { ReachResult as _shoal_v1_ReachResult, ReachResult__Output as _shoal_v1_ReachResult__Output } from '../../shoal/v1/ReachResult.js';
 import type { VisitorsResult as _shoal_v1_VisitorsResult, VisitorsResult__Output as _shoal_v1_VisitorsResult__Output } from '../../shoal/v1/VisitorsResult.js';
+import type { DrillResult as _shoal_v1_DrillResult, DrillResult__Output as _shoal_v1_DrillResult__Output } from '../../shoal/v1/DrillResult.js';
 import type { Long } from '@grpc/proto-loader';
 
 export interface AgentMessage {
@@ -104,6 +105,7 @@ export interface AgentMessage {
    */
   'reachResult'?: (_shoal_v1_ReachResult | null);
   'visitorsResult'?: (_shoal_v1_VisitorsResult | null);
+  'drillResult'?: (_shoal_v1_DrillResult | null);
   '_probeResult'?: "probeResult";
   '_programsResult'?: "programsResult";
   '_serviceReportResult'?: "serviceReportResult";
@@ -117,6 +119,7 @@ export interface AgentMessage {
   '_reachResult'?: "reachResult";
   '_addressResult'?: "addressResult";
   '_visitorsResult'?: "visitorsResult";
+  '_drillResult'?: "drillResult";
 }
 
 export interface AgentMessage__Output {
@@ -200,6 +203,7 @@ export interface AgentMessage__Output {
    */
   'reachResult'?: (_shoal_v1_ReachResult__Output | null);
   'visitorsResult'?: (_shoal_v1_VisitorsResult__Output | null);
+  'drillResult'?: (_shoal_v1_DrillResult__Output | null);
   '_probeResult'?: "probeResult";
   '_programsResult'?: "programsResult";
   '_serviceReportResult'?: "serviceReportResult";
@@ -213,4 +217,5 @@ export interface AgentMessage__Output {
   '_reachResult'?: "reachResult";
   '_addressResult'?: "addressResult";
   '_visitorsResult'?: "visitorsResult";
+  '_drillResult'?: "drillResult";
 }

@@ -26,6 +26,7 @@ import type { PoolRequest as _shoal_v1_PoolRequest, PoolRequest__Output as _shoa
 import type { OpenRequestsRequest as _shoal_v1_OpenRequestsRequest, OpenRequestsRequest__Output as _shoal_v1_OpenRequestsRequest__Output } from '../../shoal/v1/OpenRequestsRequest.js';
 import type { FindDataRequest as _shoal_v1_FindDataRequest, FindDataRequest__Output as _shoal_v1_FindDataRequest__Output } from '../../shoal/v1/FindDataRequest.js';
 import type { ReachRequest as _shoal_v1_ReachRequest, ReachRequest__Output as _shoal_v1_ReachRequest__Output } from '../../shoal/v1/ReachRequest.js';
+import type { DrillRequest as _shoal_v1_DrillRequest, DrillRequest__Output as _shoal_v1_DrillRequest__Output } from '../../shoal/v1/DrillRequest.js';
 import type { Long } from '@grpc/proto-loader';
 
 export interface ControllerMessage {
@@ -136,6 +137,7 @@ export interface ControllerMessage {
    * Collect who has connected to the services. The value is the id of the request.
    */
   'visitors'?: (string);
+  'drill'?: (_shoal_v1_DrillRequest | null);
   '_probe'?: "probe";
   '_findPrograms'?: "findPrograms";
   '_serviceReport'?: "serviceReport";
@@ -155,6 +157,7 @@ export interface ControllerMessage {
   '_supply'?: "supply";
   '_firewallPolicy'?: "firewallPolicy";
   '_visitors'?: "visitors";
+  '_drill'?: "drill";
 }
 
 export interface ControllerMessage__Output {
@@ -265,6 +268,7 @@ export interface ControllerMessage__Output {
    * Collect who has connected to the services. The value is the id of the request.
    */
   'visitors'?: (string);
+  'drill'?: (_shoal_v1_DrillRequest__Output | null);
   '_probe'?: "probe";
   '_findPrograms'?: "findPrograms";
   '_serviceReport'?: "serviceReport";
@@ -284,4 +288,5 @@ export interface ControllerMessage__Output {
   '_supply'?: "supply";
   '_firewallPolicy'?: "firewallPolicy";
   '_visitors'?: "visitors";
+  '_drill'?: "drill";
 }

@@ -1,5 +1,6 @@
 // Original file: shoal/v1/link.proto
 
+import type { SealedResult as _shoal_v1_SealedResult, SealedResult__Output as _shoal_v1_SealedResult__Output } from '../../shoal/v1/SealedResult.js';
 
 export interface TaskClaim {
   /**
@@ -9,6 +10,10 @@ export interface TaskClaim {
   'service'?: (string);
   'task'?: (string);
   'version'?: (string);
+  /**
+   * After the verdict `try`.
+   */
+  'trial'?: (_shoal_v1_SealedResult | null);
 }
 
 export interface TaskClaim__Output {
@@ -19,4 +24,8 @@ export interface TaskClaim__Output {
   'service': (string);
   'task': (string);
   'version': (string);
+  /**
+   * After the verdict `try`.
+   */
+  'trial': (_shoal_v1_SealedResult__Output | null);
 }

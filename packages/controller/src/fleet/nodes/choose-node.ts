@@ -1,5 +1,5 @@
 import { type ActionSummary, type NodeView, ShoalError } from '@shoal/common';
-import { isHealthy } from '../../fleet/nodes/report.js';
+import { isHealthy } from './report.js';
 
 /**
  * The node to ask, among those of a service: its primary if that is wanted, otherwise the best that is connected.
