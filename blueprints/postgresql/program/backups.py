@@ -149,8 +149,13 @@ def record_drill(has_passed: bool) -> None:
 def expire() -> None:
     """Deletes old backups, unless one of them may be the last good one."""
     made = stored()
-    if made and not made[-1].get("error") and not contents.record() and Etcd().get(FAILED) != identity():
-        pgbackrest("expire")
+    try:
+        if not made or made[-1].get("error") or contents.record() or Etcd().get(FAILED) == identity():
+            return
+    except Refused as error:
+        print(f"old backups are kept, because the data can't be checked: {error}", flush=True)
+        return
+    pgbackrest("expire")
 
 
 def make(kind: str, needed: int = 0) -> None:
@@ -177,10 +182,7 @@ def make(kind: str, needed: int = 0) -> None:
     with suppress(FileNotFoundError):
         if GAP.stat().st_mtime < begun:
             GAP.unlink()
-    try:
-        expire()
-    except Refused as error:
-        print(f"old backups are kept: {error}", flush=True)
+    expire()
 
 
 def fetch(source: dict[str, str], target: str) -> None:

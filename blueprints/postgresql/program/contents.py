@@ -36,11 +36,14 @@ def contents_of(server: Server) -> Contents:
 def measure(connect: Connect) -> dict[str, Contents]:
     """Of the databases in the spec. `connect`: to the database of that name."""
     with closing(connect("postgres")) as server:
-        existing = {name for (name,) in server.query("select datname from pg_database")}
+        is_open = {name: flag for name, flag in server.query("select datname, datallowconn from pg_database")}
     found: dict[str, Contents] = {}
     for name in host.read("databases.json")["databases"]:
-        with closing(connect(name)) as server:
-            found[name] = contents_of(server) if name in existing else "empty"
+        if name not in is_open:
+            found[name] = "empty"
+        elif is_open[name]:
+            with closing(connect(name)) as server:
+                found[name] = contents_of(server)
     return found
 
 

@@ -20,7 +20,7 @@ from backup_room import NoRoom
 from backup_rules import emptied, emptied_problem
 from copy_place import Place
 from database import Server
-from judge import Refused
+from judge import WAL_FILE_BYTES, Refused
 
 # It takes about a minute at 35 MB/s.
 MOST_LIVE_BYTES = 2 * 2**30
@@ -42,9 +42,11 @@ def newest_backup(primary: Server) -> dict[str, Any]:
     if backups.is_held():
         raise NothingToTry(f"The {backups.HELD}")
     made = backups.stored()
-    if not made or backups.is_interrupted(made, primary):
-        if local_repository.is_used() and backup_room.spare(local_repository.FOLDER) < EXTRA_BYTES:
-            raise NoRoom("a backup", local_repository.FOLDER, EXTRA_BYTES)
+    is_missing = not made or backups.is_interrupted(made, primary)
+    needed = EXTRA_BYTES if is_missing or backups.GAP.exists() else WAL_FILE_BYTES
+    if local_repository.is_used() and backup_room.spare(local_repository.FOLDER) < needed:
+        raise NoRoom("a backup", local_repository.FOLDER, needed)
+    if is_missing:
         if not made and Etcd().get(backups.DRILLED) == backups.identity():
             raise Refused("The backups that were restored before are gone from the repository")
         raise NothingToTry(f"{host.NAME} has made no backup as the primary yet")

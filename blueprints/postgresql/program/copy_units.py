@@ -75,7 +75,7 @@ def fetch(place: Place, *words: str) -> tuple[int, str]:
 
 def make(source: str, token: str | None, accepts_empty: bool = False) -> int:
     """Without a token, the copy is deleted after its checks."""
-    place, is_held = Place.of(token or secrets.token_hex()), False
+    place, is_held = Place.of(token) if token else Place(f"test{secrets.token_hex(8)}"), False
     # The agent ends an action with this signal.
     signal.signal(signal.SIGTERM, lambda *_: sys.exit("The copy was terminated"))
     stop(place.unit)
@@ -105,7 +105,8 @@ def main() -> int:
         return make("backup", None, given.accept_empty)
     if given.command == "copy":
         return make(given.source, given.token)
-    stop(Place.of(given.token).unit if given.token else f"{UNIT_PREFIX}*")
+    # The pattern leaves out drills.
+    stop(Place.of(given.token).unit if given.token else f"{UNIT_PREFIX}[0-9a-f]*")
     print("The copy is deleted.")
     return 0
 
