@@ -1,7 +1,7 @@
 """
 Keeps backups and copies from filling a disk.
 
-As a program, it exits with 1 if the disk of the folder in its argument has no room to spare.
+As a program, it exits with 1 if the disk of the folder in its argument has no room for a WAL file.
 """
 
 import os
@@ -13,7 +13,7 @@ from contextlib import contextmanager, suppress
 from pathlib import Path
 
 from backup_rules import reserve
-from judge import Refused
+from judge import WAL_FILE_BYTES, Refused
 from kit_storage import descendants
 
 
@@ -68,4 +68,4 @@ def limited(what: str, folder: Path, needed: int) -> Iterator[None]:
 
 
 if __name__ == "__main__":
-    sys.exit(spare(Path(sys.argv[1])) < 0)
+    sys.exit(spare(Path(sys.argv[1])) < WAL_FILE_BYTES)

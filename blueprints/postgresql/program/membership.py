@@ -139,7 +139,7 @@ def require_first() -> None:
             is_absent = isinstance(error, Unreachable) and error.is_closed and not peers["online"][name]["runs"]
             problem = "" if is_absent or not host.holds_data(name) else str(error)
         if problem:
-            raise Refused(f"{name} may run this database, but can't be joined: {problem}")
+            raise Refused(f"{name} may run this database, but can't be joined: {problem}. If no node has the data, restore with one node in the spec")
     if host.state().get("membership") == "left" and not host.IS_VOTER:
         raise Refused(f"this node left the service earlier, so its data may be outdated. Start with the node that ran it last, or delete {host.HOME}")
 

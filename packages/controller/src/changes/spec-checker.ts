@@ -61,6 +61,7 @@ import type { Vault } from '../records/vault/vault.js';
 import { type OpenedAttachments, withAttached } from './attachments.js';
 import type { SpecWithBlueprints } from './blueprint-changes.js';
 import { type BlueprintChoice, chooseBlueprints } from './choose-blueprints.js';
+import { checkMovedDatabases } from './databases/moved-databases.js';
 import { forceEdits } from './edits/restore-services.js';
 import type { EditRequest, MergedEdit } from './edits/service-edits.js';
 import { faultyPins } from './faulty-pins.js';
@@ -192,6 +193,7 @@ export class SpecChecker {
     await checkUnits({ spec, blueprints }, running, withSystemd, document);
     this.#checkCallers({ spec, blueprints }, document);
     await this.#checkImmutable({ spec, blueprints }, document);
+    checkMovedDatabases({ spec, blueprints }, this.#deps.rollouts.versions.goodContent, document);
     await checkPorts(spec, blueprints, nodes.addressedPlaces(), document);
     const isRunning = (name: string, node: NodePlace): boolean =>
       running.some(({ spec }) => runsOn(entryOf(spec.services, name) ?? { nodes: [] }, node));

@@ -57,17 +57,19 @@ await t.test('backups without room say so, and the database keeps running', asyn
   const { primary } = await database.settled('db1');
   const host = lab.host(primary);
   await sql(primary, 'create table large as select gen_random_uuid() from generate_series(1, 2000000)');
+  const waiting = "select count(*) from pg_ls_archive_statusdir() where name like '%.ready'";
+  const isArchived = async () => (await sql(primary, waiting)) === '0';
+  await until('the archive', isArchived);
+  // The table doesn't fit, but the backup only finds that out as it runs.
   await host.exec(`mount -t tmpfs -o size=30m,uid=$(id -u postgres),mode=700 small ${repository}`);
   await database.notice(/there is no room for a backup in/);
+  t.equal((await host.exec(`find ${repository}/backup -name '*F' -type d`)).stdout, '');
   t.match(await database.command(primary, 'drill'), { code: 75, stdout: /^No room for a backup in/ });
-  await host.exec(
-    `fallocate -l $(( $(df -B1 --output=avail ${repository} | tail -n 1) - 2000000 )) ${repository}/filler`,
-  );
+  await host.exec(`fallocate -l 20M ${repository}/filler`);
   for (const _ of [1, 2, 3])
     await sql(primary, "insert into orders values ('more')", 'select pg_switch_wal()');
-  const waiting = "select count(*) from pg_ls_archive_statusdir() where name like '%.ready'";
-  await t.resolves(until('no waiting WAL', async () => (await sql(primary, waiting)) === '0'));
-  t.equal((await host.exec(`find ${repository}/backup -name '*F' -type d`)).stdout, '');
+  await t.resolves(until('no waiting WAL', isArchived));
+  await t.resolves(database.notice(/WAL was discarded/));
   t.equal((await database.settled('db1')).primary, primary);
   await sql(primary, 'drop table large');
   await host.exec(`umount ${repository}`);
@@ -93,8 +95,8 @@ await t.test('after the loss of all data, only the newest backups are restored',
   t.match(await drill('db3'), /^0: Restored/);
   await Promise.all(servers.map((node) => lose(node, home)));
   await lose('db1', `${repository}/archive ${repository}/backup`);
-  t.match(await apply(), 'db had data, but db1 has neither that nor a backup');
-  t.match(await apply('restore: { service: db }'), 'db3 was the primary last');
+  t.match(await apply('', 'db1'), 'db had data, but db1 has neither that nor a backup');
+  t.match(await apply('restore: { service: db }', 'db1'), 'db3 was the primary last');
   t.match(await apply('restore: { service: db }', 'db3'), /^0:/);
   t.equal(await sql('db3', 'select count(*) from orders'), '6');
   t.match(await apply(), /^0:/);

@@ -29,7 +29,8 @@ async function lostDuring(what: string, work: () => Promise<unknown>): Promise<n
 
 t.test('a first node of an earlier attempt does not become a second primary', { bail: true }, async (t) => {
   await apply(0, true, { nodes: 'db4' });
-  await apply(0, true, { nodes: 'db1' });
+  t.match(await apply(0, false, { nodes: 'db1' }), 'its data is on db4, so it would start empty on db1');
+  await apply(0, true, { nodes: 'db1', params: 'restore: { empty: true }' });
   // As if that attempt had listed the same nodes, and had been rolled back after the first.
   await lab
     .host('db4')
