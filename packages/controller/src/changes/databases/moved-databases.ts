@@ -36,7 +36,8 @@ export function checkMovedDatabases(
 function holdersOf(name: string, content: SpecWithBlueprints | undefined): string[] {
   const service = content && Object.hasOwn(content.spec.services, name) && content.spec.services[name];
   const blueprint = service && content.blueprints.get(service.blueprint);
-  if (!service || !blueprint || kindOf(blueprint) !== 'sql-database' || !Array.isArray(service.nodes)) return [];
+  if (!service || !blueprint || kindOf(blueprint) !== 'sql-database' || !Array.isArray(service.nodes))
+    return [];
   return service.nodes.filter((node) => !votersOf(service, blueprint).includes(node));
 }
 
