@@ -204,6 +204,7 @@ steps:
   - { id: config, type: directory, path: "{{ config }}" }
   - { id: program, type: directory, path: "{{ program }}" }
   #program kit_restore.py kit_storage.py
+  #program drill.py kit_drill.py kit_expiry.py kit_room.py
   #program archives.py backups.py commands.py emptied.py hand_over.py judge.py kit_backups.py kit_command.py
   #program kit_host.py kit_http.py kit_monitor.py kit_peers.py main.py monitor.py prepare.py sets.py
   #program settings.py shared.py syncthing.py tree.py
@@ -241,6 +242,7 @@ steps:
       mode: "0600",
     }
 
+  #include shared/backups/drill-step.yaml
   #include shared/backups/off-site-steps.yaml user="'shoal-files'" paths="none | push: params.backupDirectory" volumes="none" holdsBackups="true"
   - id: folders
     type: exec
@@ -248,6 +250,12 @@ steps:
     command: ["{{ command }}", prepare]
     undo: ["{{ command }}", undo]
     timeout: 1h
+  # It outlasts the disk of the folders and of the backups, so they don't start empty after that is lost.
+  - id: had-data
+    type: file
+    path: "{{ config }}/had-data"
+    content: |
+      {% for folder in params.folders %}{% if folder[1].shared %}{{ folder[0] }} {% endif %}{% endfor %}
 
   - id: monitor-unit
     type: file
@@ -355,3 +363,6 @@ reports:
       description: The backups that each node can read,
       command: ["{{ command }}", backups, --json],
     }
+
+actions:
+  #include shared/backups/drill-action.yaml

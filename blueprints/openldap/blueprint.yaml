@@ -269,6 +269,7 @@ steps:
   - { id: config, type: directory, path: "{{ config }}" }
   - { id: program, type: directory, path: "{{ program }}" }
   #program kit_disk.py kit_disk_watch.py kit_restore.py kit_storage.py
+  #program drill.py kit_drill.py kit_expiry.py kit_room.py
   #program kit_logins.py kit_password.py reader.py
   #program agreements.py cleaner.py commands.py compare.py conflicts.py contacts.py directory.py
   #program first_data.py foreign.py importing.py judge.py kit_backups.py kit_command.py kit_host.py
@@ -284,6 +285,8 @@ steps:
       {{ config }}/*.pem r,
       {{ home }}/ r,
       {{ home }}/** rwk,
+      {{ home }}.drill/copy/ r,
+      {{ home }}.drill/copy/** rwk,
       /run/{{ unit }}/ldapi rw,
   - { id: apparmor-script, type: file, path: "{{ config }}/apparmor.sh", template: apparmor.sh.liquid }
   - id: apparmor
@@ -408,12 +411,14 @@ steps:
       [Install]
       WantedBy=multi-user.target
 
+  #include shared/backups/drill-step.yaml
   #include shared/backups/off-site-steps.yaml user="''" paths="none | push: backups" volumes="none" holdsBackups="true"
   - id: data
     type: exec
     check: ["{{ command }}", has-data]
     command: ["{{ command }}", prepare]
     timeout: 24h
+  #include shared/backups/had-data-step.yaml
   - { id: enable-monitor, type: unit, unit: "{{ unit }}-monitor.service", enabled: true }
   - { id: enable, type: unit, unit: "{{ unit }}.service", enabled: true }
   #include shared/backups/off-site-timer-steps.yaml
@@ -537,3 +542,4 @@ actions:
     role: admin
     node: named
     confirm: This server's data may be outdated
+  #include shared/backups/drill-action.yaml

@@ -176,6 +176,7 @@ steps:
   - { id: config, type: directory, path: "{{ config }}" }
   - { id: program, type: directory, path: "{{ program }}" }
   #program kit_disk.py kit_disk_watch.py kit_restore.py kit_storage.py
+  #program drill.py kit_drill.py kit_expiry.py kit_room.py
   #program kit_backups.py kit_command.py kit_host.py kit_http.py kit_monitor.py kit_probe.py redis_tunnel.py
   #program kit_logins.py kit_password.py peer_password.py
   #program backups.py group.py judge.py local.py main.py monitor.py node.py sentinel.py start.py
@@ -256,6 +257,8 @@ steps:
         "backupDirectory": {{ backups | json }},
         "backupEvery": {{ params.backupEvery | json }},
         "restore": {{ params.restore | json }},
+        "hasOffSite": {% if params.offSite.url %}true{% else %}false{% endif %},
+        "hadData": {{ params.offSite.hadData | default: false }},
         "backupsKept": {{ params.backupsKept }}
       }
 
@@ -391,6 +394,7 @@ steps:
         "{{ config }}/monitor-restarted",
       ]
 
+  #include shared/backups/drill-step.yaml
   #include shared/backups/off-site-steps.yaml user="'redis'" paths="none | push: backups" volumes="none" holdsBackups="true"
   - {
       id: join,
@@ -399,6 +403,7 @@ steps:
       command: ["{{ command }}", join],
       timeout: 2m,
     }
+  #include shared/backups/had-data-step.yaml
   #include shared/backups/off-site-timer-steps.yaml
   - { id: run, type: service }
 
@@ -483,3 +488,4 @@ actions:
     confirm: The data on all nodes will be replaced
     previews: true
     timeout: 1h
+  #include shared/backups/drill-action.yaml

@@ -40,6 +40,13 @@ class Restore(unittest.TestCase):
             self.assertIsNone(first_backup(backups, "never"))
         self.assertRaisesRegex(Refused, "can't look for backups", first_backup, backups, "newest")
 
+    def test_a_service_that_had_data_stops_even_without_backups(self):
+        with tempfile.TemporaryDirectory() as folder:
+            backups, lost = Backups(Path(folder), "cache", "a", ".rdb", 2), Path(folder) / "data"
+            for mode in ("ask", "newest"):
+                self.assertRaisesRegex(Refused, "cache had data", first_backup, backups, mode, lost=lost)
+            self.assertIsNone(first_backup(backups, "never", lost=lost))
+
     def test_a_restored_database_waits_until_restore_is_removed_once(self):
         stanzas = stanzas_of("db", ["db", "db_100", "db-2", "db2_900"])
         self.assertEqual(stanzas, {0: "db", 100: "db_100"})

@@ -40,17 +40,45 @@ class Backup(InFolder):
     def of(self, node: str) -> Backups:
         return Backups(self.folder, "db", node, ".gz", 2)
 
+    def make(self, node: str = "a", **counts: int) -> Path:
+        return self.of(node).make(lambda _: counts or {"keys": 1})
+
+    def stored(self) -> list[Path]:
+        return [path for _, _, path in self.of("a").all()]
+
     def test_each_node_keeps_its_newest(self) -> None:
-        other = self.of("b").make(lambda path: path.write_text("b"))
-        made = [self.of("a").make(lambda path: path.write_text("a")) for _ in range(4)]
-        self.assertEqual([path for _, _, path in self.of("a").all()], [other, *made[2:]])
+        other = self.make("b")
+        made = [self.make() for _ in range(4)]
+        self.assertEqual(self.stored(), [other, *made[2:]])
         self.assertEqual([self.of(node).is_due(3600) for node in "ac"], [False, True])
 
     def test_a_failed_one_leaves_nothing_and_deletes_nothing(self) -> None:
-        made = [self.of("a").make(lambda path: path.write_text("a")) for _ in range(2)]
+        made = [self.make() for _ in range(2)]
         with self.assertRaisesRegex(Refused, "can't write a backup to .*: No space left"):
             self.of("a").make(lambda _: Path("/dev/full").write_text("a"))
-        self.assertEqual(sorted(path for path in self.folder.iterdir() if path.suffix != ".lock"), made)
+        self.assertEqual(sorted(path for path in self.folder.iterdir() if path.suffix not in (".lock", ".ledger")), made)
+
+    def test_empty_ones_do_not_push_out_the_last_with_data_in_each_part(self) -> None:
+        both, one = self.make(x=1, y=1), self.make(x=1, y=0)
+        empty = [self.make(x=0, y=0) for _ in range(3)]
+        self.assertEqual(self.stored(), [both, one, *empty[1:]])
+        filled = [self.make(x=1, y=1) for _ in range(2)]
+        self.assertEqual(self.stored(), filled)
+
+    def test_one_from_an_earlier_version_may_have_data(self) -> None:
+        (old := self.folder / "db_a_20200101T000000.000000Z.gz").touch()
+        empty = [self.make(keys=0) for _ in range(3)]
+        self.assertEqual(self.stored(), [old, *empty[1:]])
+
+    def test_the_last_restored_one_stays_and_all_stay_while_none_is_known_to_restore(self) -> None:
+        made = [self.make()]
+        self.of("a").note_drill(made[0].name, is_good=False)
+        self.assertTrue(self.of("a").is_due(3600))
+        made += [self.make() for _ in range(3)]
+        self.assertEqual(self.stored(), made)
+        self.of("a").note_drill(made[-1].name, is_good=True)
+        later = [self.make() for _ in range(3)]
+        self.assertEqual(self.stored(), [made[-1], *later[1:]])
 
 
 class Output(unittest.TestCase):

@@ -267,6 +267,14 @@ class Joining(OnNode):
         (self.root / "disk").rename(self.path)
         self.assertRegex(self.command("backup", fails=True), "replaced or unmounted.*systemctl stop files-s")
 
+    def test_a_folder_that_had_files_stops_after_the_loss_of_index_and_backups(self) -> None:
+        self.apply(name="g", path=str(self.root / "g"), shared=True)
+        (self.root / "had-data").write_text("g")
+        (self.root / "engine/memory.json").unlink()
+        # A new file system has this.
+        (self.root / "g/lost+found").mkdir()
+        self.assertIn("s had data", self.command("prepare", fails=True))
+
     def test_a_wrong_path_can_be_corrected(self) -> None:
         for name, is_undone in (("g", True), ("h", False)):
             self.apply(name=name, path=str(self.root / f"wrong-{name}"), shared=True)

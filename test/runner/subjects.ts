@@ -508,7 +508,7 @@ export const subjects: readonly Subject[] = [
       common('model/compiler/off-site.'),
       docs('guides/off-site.md guides/recover-cluster.md guides/replace-host.md'),
     ],
-    [lab('data/data-backups. data/data-off-site.'), integration('backup-storage.')],
+    [lab('data/data-backups. data/data-off-site. data/data-restore-stores.'), integration('backup-storage.')],
   ),
   subject(
     [blueprints('postgresql/')],

@@ -1,10 +1,9 @@
 """Backups of the shared folders: one .tar.gz with a directory for each."""
 
 import os
-import pwd
 import stat
 import tarfile
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from contextlib import contextmanager, suppress
 from functools import partial
 from pathlib import Path
@@ -13,10 +12,11 @@ import archives
 import shared
 import tree
 from judge import is_internal
-from kit_backups import Backups
+from kit_backups import Backups, acting_as
 from kit_command import Rows
-from kit_host import Refused, no_link
-from settings import FIXED, MEMORY, NODE, SERVICE, USER, Folder, current, folders
+from kit_host import Refused
+from kit_room import open_limited
+from settings import COMMAND, FIXED, MEMORY, NODE, SERVICE, USER, Folder, current, folders
 
 # By path: mode and content.
 Listing = dict[str, tuple[int, str]]
@@ -24,26 +24,6 @@ Listing = dict[str, tuple[int, str]]
 
 def store() -> Backups:
     return Backups(Path(FIXED["backupDirectory"]), SERVICE, NODE, ".tar.gz", current()["backupsKept"])
-
-
-@contextmanager
-def acting_as(user: str) -> Iterator[None]:
-    """Only changes anything in root's command. The monitor already runs as the service's user."""
-    if os.getuid():
-        yield
-        return
-    before, entry = (os.geteuid(), os.getegid()), pwd.getpwnam(user)
-
-    def become(uid: int, gid: int) -> None:
-        os.seteuid(0)
-        os.setegid(gid)
-        os.seteuid(uid)
-
-    become(entry.pw_uid, entry.pw_gid)
-    try:
-        yield
-    finally:
-        become(*before)
 
 
 def writer() -> str:
@@ -81,28 +61,47 @@ def add(archive: tarfile.TarFile, folder: Folder, path: str, facts: os.stat_resu
     archive.members.clear()
 
 
-def fill(file: Path) -> None:
-    with open(file, "wb", opener=no_link) as target, acting_as("root"), tarfile.open(fileobj=target, mode="w:gz", compresslevel=1) as archive:
+def part_of(folder: str) -> str:
+    return f"files in {folder}"
+
+
+def fill(file: Path) -> dict[str, int]:
+    counts = {}
+    with open_limited(file) as target, acting_as("root"), tarfile.open(fileobj=target, mode="w:gz", compresslevel=1) as archive:
         for folder in folders(shared=True):
             shared.need_present(folder)
+            counts[part_of(folder.name)] = 0
             add(archive, folder, "", folder.path.lstat())
             for path, facts in tree.walk(folder.path, is_internal):
                 with suppress(FileNotFoundError):
                     add(archive, folder, path, facts)
+                    counts[part_of(folder.name)] += stat.S_ISREG(facts.st_mode)
             shared.need_present(folder)
+    return counts
 
 
-def make() -> Path:
+def require_refilled(backups: Backups) -> None:
+    """A folder that was lost, and is still empty, isn't a new state."""
+    ledger = backups.ledger()
+    for folder in folders(shared=True):
+        is_lost = folder.name in MEMORY.all().get("refilling", []) and not shared.has_files(folder)
+        if is_lost and any(ledger.may_hold(name, part_of(folder.name)) for name in backups.own()):
+            raise Refused(f"folder {folder.name} was lost, and is still empty. Restore a backup, or accept that with: {COMMAND} backup")
+
+
+def make(is_scheduled: bool = False) -> Path:
     if not folders(shared=True):
         raise Refused("the service has no shared folders; versioned folders come from the spec")
     backups = store()
     try:
         with acting_as(writer()):
+            if is_scheduled:
+                require_refilled(backups)
             file = backups.make(fill)
     except Refused as refusal:
         MEMORY.remember(backupError=str(refusal))
         raise
-    MEMORY.remember(backupError=None)
+    MEMORY.remember(backupError=None, refilling=[])
     return file
 
 
@@ -116,10 +115,10 @@ def placed(entries: Iterator[archives.Entry]) -> Iterator[tuple[str, str, archiv
             yield name, path, entry
 
 
-def contents(file: Path) -> dict[str, Listing]:
+def contents(file: Path, opener: Callable[[str, int], int] = open_backup) -> dict[str, Listing]:
     """By folder. It reads all of the archive, so damage shows before anything changes."""
     found: dict[str, Listing] = {}
-    with archives.opened(file, only_gzip=True, opener=open_backup) as entries:
+    with archives.opened(file, only_gzip=True, opener=opener) as entries:
         for name, path, entry in placed(entries):
             listing = found.setdefault(name, {})
             if path:

@@ -7,7 +7,9 @@ from pathlib import Path
 
 import backups
 import commands
+import drill
 import emptied
+import kit_drill
 import prepare
 import shared
 import syncthing
@@ -76,6 +78,7 @@ parser = command.add("repair", "Undo changes to a versioned folder", lambda give
 parser.add_argument("folder")
 
 command.add("backup", "Make a backup now", lambda _: print(backups.make()))
+command.add("drill", "Restore the newest backup into a scratch copy, and check it", lambda _: drill.start())
 command.add_table("backups", "List the backups", lambda _: backups.rows(), "No backups.")
 parser = command.add("restore", "Restore a backup on all nodes", lambda given: backups.restore(given.file, given.folder, given.yes))
 parser.add_argument("file", type=Path)
@@ -90,6 +93,8 @@ command.main(
         "undo": prepare.undo,
         "hand-over": lambda: leave() if os.environ.get("SHOAL_CHANGE") == "removal" else None,
         "flush": lambda: hand_over(10),
+        "run-drill": lambda: drill.drill().run(),
+        "load-copy": lambda: kit_drill.report(drill.load),
         "run-syncthing": run_syncthing,
         "run-monitor": lambda: Monitor().run(),
     }

@@ -277,12 +277,12 @@ class Monitor:
         """Waits a while for folders that are being filled: such a backup would push out a complete one."""
         rows = [row for row in self._rows if row["kind"] == "shared"]
         self._backup_figures = backup_figures(backups.store().folder, backups.store().all()) if rows else {}
-        is_due = bool(rows) and not is_held(current()["restore"]) and backups.store().is_due(seconds_of(current()["backupEvery"]))
+        is_due = bool(rows) and not is_held(current()["restore"]) and backups.store().is_due(seconds_of(current()["backupEvery"]), any(row.get("files") for row in rows))
         is_connected = self._links == [] or any(link.has_delivered for link in self._links or [])
         is_complete = is_connected and all(row["state"] == "up to date" for row in rows)
         due_for = self._unchanged.seconds("backup", is_due, time.monotonic())
         if is_due and (is_complete or due_for > BACKUP_WAIT_SECONDS):
-            print(f"wrote the backup {backups.make()}")
+            print(f"wrote the backup {backups.make(is_scheduled=True)}")
 
     def provided(self, digest: str) -> str | None:
         """After a change, replication has to prove that it works."""

@@ -12,9 +12,10 @@ import backups
 import sets
 import shared
 import syncthing
-from kit_host import Memory, Refused, run
+from kit_host import CONFIG, Memory, Refused, run
+from kit_peers import Peer
 from kit_restore import first_backup
-from settings import COMMAND, FIXED, HOME, MEMORY, USER, Folder, current, folders, joined, others
+from settings import CALLS, COMMAND, FIXED, HOME, MEMORY, USER, Folder, current, folders, joined, others
 
 # What the last attempt replaced. A rollback runs before the old spec is back, so it can't use that.
 BEFORE = Memory(HOME / "before.json")
@@ -68,14 +69,29 @@ def is_prepared() -> bool:
     )
 
 
-def backup_to_restore(joining: list[Folder]) -> Path | None:
-    """Only for a node that starts the service, and has no files."""
-    has_files = any(next(folder.path.glob("[!.]*"), None) for folder in joining)
-    if not joining or joined() or has_files or any(peer.runs for peer in others()):
-        return None
+def may_fill(peer: Peer, folder: Folder) -> bool:
+    with suppress(OSError, Refused):
+        if peer.runs and peer.address:
+            return folder.name in CALLS.ask(peer.address, "hello")["joined"]
+    return peer.runs
+
+
+def had_files(folder: Folder) -> bool:
+    record = CONFIG / "had-data"
+    return folder.name in record.read_text().split() if record.exists() else bool(current().get("hadData"))
+
+
+def backup_to_restore(joining: list[Folder]) -> tuple[Path | None, list[str | None]]:
+    """Only for folders without files and index that no other node can fill. With it, those to restore; None: all."""
+    empty = [folder for folder in joining if not shared.has_joined(folder) and not any(path.name != "lost+found" for path in folder.path.glob("[!.]*"))]
+    lost = [folder for folder in empty if had_files(folder) and not any(may_fill(peer, folder) for peer in others())]
+    starts_service = bool(joining) and empty == joining and not joined() and not any(peer.runs for peer in others())
+    if not lost and not starts_service:
+        return None, []
     store, mode = backups.store(), current()["restore"]
     with backups.acting_as(backups.writer()):
-        return first_backup(store, mode, must_exist=False)
+        file = first_backup(store, mode, must_exist=False, lost=lost[0].path if lost else None)
+    return file, [None] if starts_service else [folder.name for folder in lost]
 
 
 def prepare() -> None:
@@ -89,7 +105,7 @@ def prepare() -> None:
     for folder in joining:
         with naming(folder):
             shared.need_joinable(folder)
-    backup = backup_to_restore(joining)
+    backup, restored = backup_to_restore(joining)
     built = []
     for folder in folders(shared=False):
         if not sets.is_current(folder):
@@ -109,8 +125,8 @@ def prepare() -> None:
         with naming(folder):
             folder.path.parent.mkdir(parents=True, exist_ok=True)
             shared.join(folder)
-    if backup:
-        backups.restore(backup, None, is_confirmed=True)
+    for name in restored if backup else []:
+        backups.restore(backup, name, is_confirmed=True)
     if syncthing.connections() is not None and syncthing.outdated(syncthing.stored_config()):
         run("systemctl", "try-restart", f"{COMMAND}.service")
     wrong = list(filter(has_wrong_permissions, folders(shared=True)))

@@ -128,6 +128,7 @@ def rejoin(folder: Folder) -> None:
     if not absence(folder):
         raise Refused(f"folder {folder.name} is intact on this node; nothing was changed")
     need_joinable(folder)
+    MEMORY.remember(refilling=[*MEMORY.all().get("refilling", []), folder.name])
     join(folder)
     permit(folder, *folder.ids(), folder.mode)
     # This drops the old index. Also, the units can only write to directories that existed when they started.

@@ -6,6 +6,7 @@ import shutil
 import sys
 import time
 from argparse import Namespace
+from collections.abc import Iterable
 from pathlib import Path
 from typing import IO
 
@@ -17,8 +18,11 @@ from kit_backups import Backups
 from kit_command import Rows
 from kit_host import Refused, no_link, publish, read, run, seconds_of, sync, wait_for
 from kit_restore import HANGING, is_held
+from kit_room import open_limited
 from kit_storage import backup_figures, is_local, watched
 from ldif_text import lines_of, records
+
+ENTRIES = "entries"
 
 
 def status() -> Rows:
@@ -101,10 +105,17 @@ def backups() -> Backups:
     return Backups(Path(jobs["backupDirectory"]), node.SERVICE, node.NAME, ".ldif.gz", jobs["backupsKept"])
 
 
+def count_entries(lines: Iterable[bytes]) -> dict[str, int]:
+    """Without the suffix, which a new directory has too."""
+    return {ENTRIES: max(0, sum(line.startswith(b"dn:") for line in lines) - 1)}
+
+
 def back_up() -> None:
-    def fill(path: Path) -> None:
-        with open(path, "wb", opener=no_link) as raw, gzip.open(raw, "wb", compresslevel=3) as file:
+    def fill(path: Path) -> dict[str, int]:
+        with open_limited(path) as raw, gzip.open(raw, "wb", compresslevel=3) as file:
             dump_to(file)
+        with open(path, "rb", opener=no_link) as raw, gzip.open(raw) as lines:
+            return count_entries(lines)
 
     problem = None
     try:
@@ -145,7 +156,7 @@ def back_up_if_due() -> None:
     if is_held(jobs["restore"]):
         return
     with watched(give_up):
-        if backups().is_due(seconds_of(jobs["backupEvery"])) and node.own_state().serves:
+        if backups().is_due(seconds_of(jobs["backupEvery"]), has_data=True) and node.own_state().serves:
             with connect() as local:
                 is_empty = local.is_empty()
             if not is_empty:

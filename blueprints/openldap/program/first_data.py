@@ -17,7 +17,7 @@ from directory import STORED, SUFFIX_KEY, Directory, Entry, connect, key_of, sto
 from judge import State, free_ids
 from kit_host import Refused, no_link, publish, read, sync, wait_for, write
 from kit_peers import peers
-from kit_restore import first_backup
+from kit_restore import first_backup, had_data
 from ldif_text import lines_of, records
 
 SUFFIX_CLASSES = {"dc": b"domain", "o": b"organization", "ou": b"organizationalUnit"}
@@ -36,17 +36,25 @@ def has_entries() -> bool:
         return sum(line.startswith(b"dn:") for line in text) > 1
 
 
+def entries_in(backup: BufferedReader) -> Iterator[tuple[str, Entry]]:
+    return ((record.dn, storable(record.entry())) for record in records(lines_of(backup)))
+
+
+def store(conf: Path, entries: Iterable[tuple[str, Entry]], *options: str) -> None:
+    code, log = tools.slapadd(conf, entries, "-q", *options)
+    if code:
+        raise Refused(f"can't store the entries: {' '.join(log.read_text(errors='replace')[:500].split())}")
+    log.unlink()
+
+
 def build(entries: Iterable[tuple[str, Entry]], server_id: str, password: str, *options: str) -> None:
     with tools.scratch() as scratch:
         folder = Path(scratch) / "data"
         folder.mkdir()
         definition = read("definition.json")
         conf = tools.checked_conf(definition, folder)
-        code, log = tools.slapadd(conf, entries, "-q", *options)
-        if code:
-            raise Refused(f"can't store the entries: {' '.join(log.read_text(errors='replace')[:500].split())}")
+        store(conf, entries, *options)
         conf.unlink()
-        log.unlink()
         sync(folder / "data.mdb")
         write(folder / "indexes.json", json.dumps(definition["indexes"]))
         write(folder / "identity.json", json.dumps({"id": server_id, "password": password, "suffix": node.SUFFIX}))
@@ -101,7 +109,8 @@ def open_first_backup() -> BufferedReader | Refused | None:
     if set(dict(read("running.json"))) - {node.NAME}:
         return None
     try:
-        file = first_backup(commands.backups(), read("jobs.json")["restore"])
+        jobs = read("jobs.json")
+        file = first_backup(commands.backups(), jobs["restore"], lost=node.DATA if had_data(jobs) else None)
         return file and open(file, "rb", opener=no_link)
     except Refused as refusal:
         return refusal
@@ -120,11 +129,10 @@ def prepare() -> None:
     elif isinstance(backup, Refused):
         raise backup
     elif backup:
-        entries = ((record.dn, storable(record.entry())) for record in records(lines_of(backup)))
-        build(entries, "001", secrets.token_hex(32), "-w", "-S", "1")
+        build(entries_in(backup), "001", secrets.token_hex(32), "-w", "-S", "1")
         print(f"Restored {backup.name}")
-    elif "healthyAt" in node.memory.all():
-        raise Refused(f"this node had a directory, but {node.DATA} is gone. Restore that folder. To start an empty directory, delete {node.HOME}/memory.json")
+    elif "healthyAt" in node.memory.all() and read("jobs.json")["restore"] != "never":
+        raise Refused(f"this node had a directory, but {node.DATA} is gone. Restore that folder. To start an empty directory, set restore: never")
     else:
         kind, value, _ = ldap.dn.str2dn(node.SUFFIX)[0][0]
         top = {"objectClass": [SUFFIX_CLASSES[kind.lower()]], kind: [value.encode()]}

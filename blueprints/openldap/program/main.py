@@ -6,7 +6,9 @@ from typing import Any
 import commands
 import compare
 import conflicts
+import drill
 import first_data
+import kit_drill
 import monitor
 import node
 import server
@@ -46,6 +48,7 @@ one = command.add("export", "Write all entries as LDIF", commands.export)
 one.add_argument("file", nargs="?", default="-", help="a new file; .gz compresses it (default: standard output)")
 
 command.add("backup", "Make a backup now", lambda _: commands.back_up())
+command.add("drill", "Restore the newest backup into a scratch copy, and check it", lambda _: drill.drill().start())
 command.add_table("backups", "List the backups", lambda _: commands.backups().rows(), "There are no backups.")
 one = command.add("restore", "Return the directory on all servers to a backup", commands.restore)
 one.add_argument("file", help="a backup or an export")
@@ -60,9 +63,10 @@ internal = {
     "check-definition": first_data.check_definition,
     "has-data": lambda: int(not first_data.has_data()),
     "copy": first_data.copy,
+    "load-copy": lambda: kit_drill.report(drill.load),
     "run-server": server.start,
     "after-stop": server.after_stop,
     "hand-over": server.hand_over,
     "run-monitor": monitor.run,
 }
-command.main({name: unprivileged(work) for name, work in internal.items()} | {"prepare": first_data.prepare, "backup-if-due": commands.back_up_if_due})
+command.main({name: unprivileged(work) for name, work in internal.items()} | {"prepare": first_data.prepare, "backup-if-due": commands.back_up_if_due, "run-drill": lambda: drill.drill().run()})

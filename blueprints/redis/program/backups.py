@@ -4,6 +4,7 @@ import os
 import re
 import shutil
 import subprocess
+import time
 from pathlib import Path
 
 from redis import ResponseError
@@ -12,11 +13,13 @@ import judge
 from group import state_at
 from kit_backups import Backups
 from kit_host import Refused, publish, read, run, sync, wait_for, write
-from kit_restore import first_backup
+from kit_restore import first_backup, had_data
+from kit_room import spare
 from local import ADDRESS, COMMAND, HOME, LISTEN_ADDRESS, MEMORY, NODE, REDIS, SERVICE, USER, secret
 from start import AOF, LOAD_SECONDS, MANIFEST, RESTORE, STAGED_SECONDS, stamp
 
 BASE = "appendonly.aof.1.base.rdb"
+KEYS = "keys"
 
 
 def store() -> Backups:
@@ -45,15 +48,22 @@ def present_keys() -> int:
     return sum(facts["keys"] for name, facts in REDIS("INFO").items() if re.fullmatch(r"db\d+", name))
 
 
+def has_keys() -> bool:
+    """False if Redis doesn't answer."""
+    return any(re.fullmatch(r"db\d+", name) for name in REDIS.info())
+
+
 def is_worth_saving(keys: int) -> bool:
     return judge.is_worth_saving(keys, sum(node == NODE for _, node, _ in store().all()))
 
 
 def make(is_scheduled: bool = False) -> Path:
-    def fill(file: Path) -> None:
-        run("redis-cli", "-s", REDIS.socket, "--user", USER, "--rdb", file, env=os.environ | {"REDISCLI_AUTH": secret()})
-        if not is_worth_saving(keys_in(file, "the new backup")) and is_scheduled:
+    def fill(file: Path) -> dict[str, int]:
+        run("prlimit", "--core=0", f"--fsize={max(0, spare(file.parent))}", "redis-cli", "-s", REDIS.socket, "--user", USER, "--rdb", file, env=os.environ | {"REDISCLI_AUTH": secret()})
+        keys = keys_in(file, "the new backup")
+        if not is_worth_saving(keys) and is_scheduled:
             raise Refused("the new backup has no keys, so the older ones are kept")
+        return {KEYS: keys}
 
     own = state_at(LISTEN_ADDRESS)
     if own.problem:
@@ -80,9 +90,12 @@ def stage(file: Path) -> None:
 
 def first_data() -> None:
     """For the node that creates the service."""
-    if not AOF.exists() and (file := first_backup(store(), read("current.json")["restore"])):
+    current = read("current.json")
+    if not (AOF / MANIFEST).exists() and (file := first_backup(store(), current["restore"], lost=HOME if had_data(current) else None)):
         stage(file)
         AOF.parent.mkdir(exist_ok=True)
+        if AOF.exists():
+            publish(AOF, HOME / f"incomplete-{int(time.time())}")
         publish(RESTORE, AOF)
         MEMORY.remember(staged=None)
         print(f"restored {file}")

@@ -5,7 +5,9 @@ from argparse import Namespace
 from pathlib import Path
 
 import backups
+import drill
 import judge
+import kit_drill
 import start
 from judge import State
 from kit_command import Command, Rows
@@ -90,6 +92,7 @@ made = command.add("failover", "Promote a node after the primary is lost, even i
 made.add_argument("node", help="the new primary")
 made.add_argument("--yes", action="store_true", help="accept the loss (default: only check)")
 command.add("backup", "Make a backup now", lambda _: print(backups.make()))
+command.add("drill", "Restore the newest backup into a scratch copy, and check it", lambda _: drill.drill().start())
 command.add_table("backups", "List the backups", lambda _: backups.store().rows(), "No backups")
 made = command.add("restore", "Replace the data on all nodes with a backup", restore)
 made.add_argument("file", help="an RDB file that the user redis can read")
@@ -101,6 +104,8 @@ command.main(
         "is-member": lambda: int(not start.is_member() or start.is_left_behind()),
         "join": lambda: start.join_in_rollout(backups.first_data),
         "hand-over": hand_over,
+        "run-drill": lambda: drill.drill().run(),
+        "load-copy": lambda: kit_drill.report(drill.load),
         "run-redis": start.run_redis,
         "run-sentinel": start.run_sentinel,
         "run-monitor": lambda: Monitor().run(),

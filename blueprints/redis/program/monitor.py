@@ -84,7 +84,7 @@ class Monitor:
         try:
             with watched(lambda: setattr(self, "_backup_problem", HANGING)):
                 current, store = read("current.json"), backups.store()
-                if not self._node.problem and not is_held(current["restore"]) and store.is_due(seconds_of(current["backupEvery"])):
+                if not self._node.problem and not is_held(current["restore"]) and store.is_due(seconds_of(current["backupEvery"]), backups.has_keys()):
                     if backups.is_worth_saving(backups.present_keys()):
                         print(f"made the backup {backups.make(is_scheduled=True)}")
                 self._backup_figures = backup_figures(store.folder, store.all())

@@ -104,18 +104,22 @@ const forgedAtGateway = 'clients can name their own user in X-Forwarded-User';
 const lostAtNewPort = 'requests fail while a backend changes its port';
 const mixedVersions = 'by default, a split sends a page and its scripts to different backends';
 const foreignPeers = "another service's certificate for the same name gives access to its data";
+const emptyAfterLoss = 'it starts empty if its data and its backups are lost';
 const hiddenHealth = "by default, a site's /healthz answers 200 even if all its backends are down";
 
 /** What is known to be wrong in released versions, by what it puts at risk. */
 export const releasedFaults: Readonly<Record<'data' | 'security' | 'other', readonly Fault[]>> = {
   data: [
     ['files', '1.0.0', '1.1.0', 'emptying a shared folder on one node deletes its files on all'],
+    ['files', '1.0.0', '1.4.0', emptyAfterLoss, 'shared'],
     ['haproxy', '1.0.0', '1.5.0', 'a restart overwrites the access log'],
     ['openldap', '1.0.0', '1.1.0', 'a node that lost its data can start an empty directory'],
+    ['openldap', '1.1.0', '1.4.0', emptyAfterLoss],
     ['postgresql', '1.0.0', '1.1.0', 'a node that once ran it alone can start as a second primary'],
     ['postgresql', '1.0.0', '1.2.0', 'a failover after a partition or a freeze can lose confirmed writes'],
     ['redis', '1.0.0', '1.1.0', 'a replica that lost its keys can be elected'],
     ['redis', '1.0.0', '1.1.0', 'a node that was removed before others can start alone with outdated data'],
+    ['redis', '1.0.0', '1.4.0', emptyAfterLoss],
   ],
   security: [
     ['app', '1.0.0', '1.3.0', 'other services on its nodes can read its release'],

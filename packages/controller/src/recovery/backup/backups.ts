@@ -71,6 +71,7 @@ export class Backups {
   #replacing = new AbortController();
   #destination: Destination;
   #hasReadFolder = false;
+  #checkedAt = 0;
   #offSite: OffSiteTarget | undefined;
   readonly #runs = new SerialQueue();
   readonly #keyUses = new SerialQueue();
@@ -129,6 +130,7 @@ export class Backups {
 
   /** Makes the scheduled backup if it is due. Never rejects: a failure becomes a notice. */
   runIfDue(): Promise<void> {
+    this.#checkedAt = this.#deps.now();
     return this.#runs.run(async () => {
       await this.#followOffSite().catch((error: unknown) =>
         this.#failed("The off-site bucket can't be used", error, true),
@@ -244,6 +246,7 @@ export class Backups {
       isNewCluster: this.#deps.isNewCluster?.() ?? false,
       everyMs,
       revision: this.#offSite?.revision,
+      checkedAt: this.#checkedAt,
       now: now(),
     };
   }

@@ -44,6 +44,8 @@ export interface BackupFacts {
   readonly everyMs: number;
   /** The running revision, if backups go off-site. A new one can bring keys and uploads that a recovery needs. */
   readonly revision?: number | undefined;
+  /** When the schedule was last checked. Until then, a jump of the clock makes no backup overdue. */
+  readonly checkedAt: number;
   readonly now: number;
 }
 
@@ -86,11 +88,11 @@ export function expiredBackups(
 
 /** What needs attention. */
 export function backupNotices(facts: BackupFacts): Notice[] {
-  const { state, failure, destination, everyMs, now } = facts;
+  const { state, failure, destination, everyMs, checkedAt } = facts;
   const subject = { kind: 'controller', name: '' } as const;
   const actions = [{ code: 'back-up', text: 'Back up now', command: 'shoal backup', link: '/backups' }];
   const notices: Notice[] = [];
-  const ageMs = now - (state.lastGoodAt ?? now);
+  const ageMs = checkedAt - (state.lastGoodAt ?? checkedAt);
   if (awaitsConfirmation(facts)) {
     const text =
       'Scheduled backups of the controller are paused since its restore. If its data is right, make a backup';
