@@ -4,20 +4,27 @@ import type { DrillView, StatusView, TaskRunView } from '@shoal/common';
 import t from 'tap';
 import { createCluster } from '../../cluster/cluster.js';
 import { describeLoad, startLabLoad } from '../../cluster/load.js';
-import { ensureFrameworksLayers } from '../deploy/frameworks-layer.js';
+import { buildImage } from '../containers/containers-images.js';
+import { ensureBackupsLayers } from './backups-layer.js';
 
 // An application and its database on two nodes, with no safety setting: drills, and trials of migrations.
 
 t.setTimeout(1_200_000);
-const layer = await ensureFrameworksLayers();
-const cluster = await createCluster({ nodes: ['web', 'data'], layers: { web: layer, data: layer } });
+const layer = await ensureBackupsLayers();
+const cluster = await createCluster({
+  nodes: ['web', 'data'],
+  layers: { web: layer, data: layer },
+  containers: true,
+});
 t.teardown(async () => {
   if (!t.passing()) t.comment(await cluster.journals());
   await cluster.destroy();
 });
 const { lab, controller } = cluster;
 const [web, data] = [lab.host('web'), lab.host('data')];
-await web.exec('systemd-run socat UNIX-LISTEN:/var/lib/mail.sock,mode=666,fork OPEN:/dev/null');
+const mailServer =
+  "import signal, socket; s = socket.socket(socket.AF_UNIX); s.bind('/var/lib/mail.sock'); s.listen(); signal.pause()";
+await web.exec(['systemd-run', '--property=UMask=0', 'python3', '-c', mailServer]);
 const targets = [`${data.address}:5432`, `${web.address}:80`, '127.0.0.1:80', `${controller.address}:9897`];
 await controller.exec('mkdir /root/notes');
 await controller.write(
@@ -180,6 +187,45 @@ t.test('a copy is removed after a crash of the agent, and the trial starts over'
   t.match(await deploying, /^0:/);
   t.match((await cluster.ask<TaskRunView[]>('task', 'runs', 'notes'))[0]?.trial, { outcome: 'passed' });
   t.equal(await leftovers(), '');
+});
+
+t.test('a container has trials and drills too', async (t) => {
+  const login = String.raw`(printf '\0\0\0\24\0\3\0\0user\0notes\0\0'; sleep 1) | nc $(echo $URL | sed 's,.*@\(.*\):\(.*\)/.*,\1 \2,')`;
+  const wiki = (version: string, work: string) => ({
+    blueprint: 'container',
+    nodes: ['web'],
+    params: {
+      image: `localhost/web:${version}`,
+      network: 'bridge',
+      port: 8201,
+      containerPort: 8080,
+      entrypoint: ['/start'],
+      files: { '/start': '#!/bin/sh\n[ $# = 0 ] && exec /bin/web\nexec "$@"\n' },
+      permissions: { '/start': { mode: '0755' } },
+      secretEnvironment: { URL: { database: 'notes', service: 'db', password: { secret: 'db-password' } } },
+      volumes: [{ name: 'pages', path: '/pages' }],
+    },
+    tasks: { migrate: { command: ['sh', '-c', `${login} | grep -c SCRAM && ${work}`], beforeRollout: true } },
+  });
+  const release = async (version: string, work: string) => {
+    await controller.copyIn((await buildImage({ version })).file, '/root/wiki.tar');
+    await controller.write('/root/wiki', `  wiki: ${JSON.stringify(wiki(version, work))}\n`);
+    return said(
+      'shoal image add wiki.tar; sed -i /^..wiki:/d cluster.yaml; cat wiki >> cluster.yaml; shoal deploy notes notes --spec cluster.yaml --yes',
+    );
+  };
+  const log = async () => (await web.exec('podman exec shoal-wiki cat /pages/log')).stdout;
+  t.match(await release('1', 'echo 1 >> /pages/log'), /^0:/);
+  t.match(await release('2', 'echo 2 >> /pages/log && false'), /^7:.*failed its trial.*it exited with 1/s);
+  t.match(await release('3', 'grep 1 /pages/log && echo 3 >> /pages/log'), /^0:/);
+  t.match((await cluster.ask<TaskRunView[]>('task', 'runs', 'wiki'))[0]?.trial, {
+    outcome: 'passed',
+    text: 'the old and the new',
+  });
+  t.equal(await log(), '1\n3\n');
+  t.match(await said('shoal backup drill db'), /^0:.*wiki served 1 request/s);
+  t.equal(await leftovers(), '');
+  t.equal((await web.exec('podman ps --all --format {{.Names}}')).stdout, 'shoal-wiki\n');
 });
 
 t.test('an application that fails on the restored data is an alert', async (t) => {

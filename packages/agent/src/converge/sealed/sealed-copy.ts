@@ -3,23 +3,17 @@ import { existsSync } from 'node:fs';
 import { mkdir, readdir, readFile, readlink, rm, writeFile } from 'node:fs/promises';
 import type { Server } from 'node:net';
 import { freemem } from 'node:os';
-import type { DatabaseCopies__Output, ManifestService, Redactor } from '@shoal/common';
+import { type DatabaseCopies__Output, firstOfEach, type ManifestService, type Redactor } from '@shoal/common';
 import { withShortTraces } from '../../host/failure-excerpt.js';
 import { showActivity } from '../../supervise/systemctl.js';
 import type { HostAccess } from '../context/host-access.js';
 import { localProxies } from '../proxy/local-proxy.js';
 import { linkDatabase } from './database-link.js';
 import { NotTried } from './not-tried.js';
+import { type Sealable, sealable } from './sealable.js';
 import { mountCopies, removeCopies, writableMebibytes } from './sealed-files.js';
 import { isListening, reachedOut, relayUnit } from './sealed-network.js';
-import {
-  confinedUser,
-  longestSeconds,
-  type Seal,
-  sealedUnit,
-  socketPaths,
-  writablePaths,
-} from './sealed-unit.js';
+import { failureOfUnit, longestSeconds, type Seal, socketPaths } from './sealed-unit.js';
 
 /** All of a copy is below /run, so a boot removes it. */
 const prefix = 'shoal-sealed-';
@@ -71,6 +65,7 @@ export class SealedCopy {
   readonly #id = randomBytes(6).toString('hex');
   readonly #directory = `${copiesDirectory}/${this.#id}`;
   readonly #links = new Map<string, Server>();
+  readonly #programs = new Map<string, Sealable>();
   #files: ReadonlyMap<string, string> = new Map();
   #started = 0;
   #isLinkBroken = false;
@@ -93,42 +88,45 @@ export class SealedCopy {
 
   /** Resolves when it has ended, or serves. Throws NotTried. */
   async start({ unit, serves, formerFiles = new Map() }: Program): Promise<SealedProgram> {
-    const { host, yields, redactor, signal } = this.#options;
+    const { host, yields, signal } = this.#options;
     const name = `${prefix}${this.#id}-${++this.#started}`;
     const socket = `${this.#directory}/${this.#started}`;
-    const relayPid = await this.#startRelay(`${name}-network`, socket, serves?.port ?? 0);
+    const program = this.#programs.get(unit);
+    if (program === undefined) throw new Error("the copy wasn't made for this unit");
+    const port = serves ? program.port(serves.port) : 0;
+    const relayPid = await this.#startRelay(`${name}-network`, socket, port);
     const sockets = socketPaths(await readFile('/proc/net/unix', 'utf8'));
     const seal = { relayPid, copies: this.#files, formerFiles, sockets, yields };
-    const { code, lines } = await this.#startUnit(name, sealedUnit(unit, seal));
-    const ended = lines.some((line) => line.includes('timeout')) ? 'it timed out' : 'it failed';
-    const failure = code === 0 ? serves && (await this.#awaitPort(name, relayPid, serves)) : ended;
+    const { code } = await this.#startUnit(name, program.sealed(seal));
     signal.throwIfAborted();
+    const failure =
+      code === 0
+        ? serves && (await this.#awaitPort(name, relayPid, { ...serves, port }))
+        : await this.#failureOf(name);
     return {
       ...(failure && { failure }),
       socket,
       reachedOut: async () => this.#isLinkBroken || reachedOut(relayPid),
-      async output() {
-        await host.run(['journalctl', '--sync'], { timeoutMs });
-        const command = ['journalctl', '--identifier', name, '--lines=2000', '--output=cat', '--quiet'];
-        return redactor().text(withShortTraces((await host.run(command, { timeoutMs })).lines).join('\n'));
-      },
+      output: () => this.#outputOf(name),
       stop: async () => void (await host.run(['systemctl', 'stop', name, `${name}-network`], { timeoutMs })),
     };
   }
 
   async #open(): Promise<void> {
     const { host, service, units, databases, restored } = this.#options;
-    const [user, ...others] = units.map(confinedUser);
-    if (user === undefined || others.some((other) => other !== user))
-      throw new NotTried('its unit has no sandbox, or changes its user');
+    for (const unit of units) this.#programs.set(unit, await sealable(unit, service.name, host.run));
     if (freemem() < 2 * writableMebibytes * 2 ** 20)
       throw new NotTried('its node has too little free memory');
     await mkdir(this.#directory, { recursive: true, mode: 0o700 });
-    const paths = [...new Set(units.flatMap(writablePaths))].map((path) => ({
-      path,
-      source: restored !== undefined && existsSync(restored + path) ? restored + path : path,
-    }));
-    this.#files = await mountCopies(host.run, `${this.#directory}/files`, paths, user);
+    const paths = firstOfEach(
+      [...this.#programs.values()].flatMap((one) => one.paths),
+      ({ key }) => key,
+    ).map((one) =>
+      restored !== undefined && one.path !== '' && existsSync(restored + one.path)
+        ? { ...one, path: restored + one.path }
+        : one,
+    );
+    this.#files = await mountCopies(host.run, `${this.#directory}/files`, paths);
     const failed = (): void => {
       this.#isLinkBroken = true;
     };
@@ -167,12 +165,30 @@ export class SealedCopy {
   ): Promise<string | undefined> {
     const { host, signal } = this.#options;
     for (const end = host.clock.elapsed() + deadlineMs; !(await isListening(relayPid, port));) {
-      if ((await showActivity(host.run, `${name}.service`)).active !== 'active') return 'it exited';
+      if ((await showActivity(host.run, `${name}.service`)).active !== 'active') return this.#failureOf(name);
       if (host.clock.elapsed() > end) return `it didn't open port ${port} within ${deadlineMs / 1000} s`;
       await host.clock.sleep(lookEveryMs, signal);
       signal.throwIfAborted();
     }
     return undefined;
+  }
+
+  async #failureOf(name: string): Promise<string> {
+    const command = ['systemctl', 'show', '--property=Result,ExecMainStatus', name];
+    const { lines } = await this.#options.host.run(command, { timeoutMs });
+    const { Result = '', ExecMainStatus } = Object.fromEntries(lines.map((line) => line.split('=')));
+    const failure = failureOfUnit(Result, Number(ExecMainStatus));
+    if (failure !== undefined) return failure;
+    throw new NotTried(
+      `it can't start in a copy: ${(await this.#outputOf(name)).split('\n').at(-1) || Result}`,
+    );
+  }
+
+  async #outputOf(name: string): Promise<string> {
+    const { host, redactor } = this.#options;
+    await host.run(['journalctl', '--sync'], { timeoutMs });
+    const command = ['journalctl', '--identifier', name, '--output=cat', '--quiet'];
+    return redactor().text(withShortTraces((await host.run(command, { timeoutMs })).lines).join('\n'));
   }
 }
 
@@ -182,7 +198,8 @@ const networkOf = (pid: number): Promise<string> => readlink(`/proc/${pid}/ns/ne
 export async function removeSealedCopies({ run }: Host, id: string = ''): Promise<void> {
   if (!existsSync(`${copiesDirectory}/${id}`)) return;
   const units = (await readdir(unitDirectory)).filter((name) => name.startsWith(prefix + id));
-  if (units.length > 0) await run(['systemctl', 'stop', ...units], { timeoutMs });
+  for (const verb of units.length > 0 ? ['stop', 'reset-failed'] : [])
+    await run(['systemctl', verb, ...units], { timeoutMs });
   for (const name of units) await rm(`${unitDirectory}/${name}`, { force: true });
   await removeCopies(run, `${copiesDirectory}/${id || '*'}`);
 }

@@ -1,5 +1,6 @@
 import type { RunCommand } from '../../host/command.js';
 import { NotTried } from './not-tried.js';
+import type { Sealable } from './sealable.js';
 
 /** What a copy's programs may write, in memory. */
 export const writableMebibytes = 256;
@@ -22,24 +23,17 @@ timeout 5 find "$1" -maxdepth 2 -name '*.pid' -delete || true`;
 const onHost = ['nsenter', '--target=1', '--mount', '--'];
 const timeoutMs = 60_000;
 
-/** A path of the real program, and where its copy gets its files. */
-export interface CopiedPath {
-  readonly path: string;
-  readonly source: string;
-}
-
-/** Returns the copies, below `directory`, by path. Throws NotTried. */
+/** Returns the copies, below `directory`, by their keys. Throws NotTried. */
 export async function mountCopies(
   run: RunCommand,
   directory: string,
-  paths: readonly CopiedPath[],
-  user: string,
+  paths: Sealable['paths'],
 ): Promise<Map<string, string>> {
-  const copies = new Map(paths.map(({ path }, index) => [path, `${directory}/${index}`]));
+  const copies = new Map(paths.map(({ key }, index) => [key, `${directory}/${index}`]));
   const commands = [
     ['mkdir', directory],
     ['mount', '-t', 'tmpfs', '-o', `size=${writableMebibytes}m,mode=0700`, 'tmpfs', directory],
-    ...paths.map(({ source }, index) => ['sh', '-c', overlay, 'sh', `${directory}/${index}`, source, user]),
+    ...paths.map(({ path, user }, index) => ['sh', '-c', overlay, 'sh', `${directory}/${index}`, path, user]),
   ];
   for (const command of commands) {
     const { code, lines } = await run([...onHost, ...command], { timeoutMs });

@@ -30,6 +30,10 @@ export interface Relay {
 
 /** A unit that holds a network with nothing but loopback. */
 export function relayUnit({ entrance, port, proxies, directory }: Relay): string {
+  // Those of a container with its own network aren't loopback addresses.
+  const routes = proxies.flatMap((host) =>
+    host.startsWith('127.') ? [] : `ExecStartPre=ip route add local ${host} dev lo\n`,
+  );
   return `[Unit]
 Description=Network of a sealed copy (Shoal)
 CollectMode=inactive-or-failed
@@ -38,11 +42,11 @@ CollectMode=inactive-or-failed
 Type=exec
 PrivateNetwork=yes
 RuntimeMaxSec=${longestSeconds}
-ExecStart=${execLine([process.execPath, '-e', relay, directory, entrance, `${port}`, ...proxies])}
+${routes.join('')}ExecStart=${execLine([process.execPath, '-e', relay, directory, entrance, `${port}`, ...proxies])}
 `;
 }
 
-/** Host without IPv6 lack some of the tables. */
+/** Hosts without IPv6 lack some of the tables. */
 async function tablesOf(pid: number, ...names: string[]): Promise<string> {
   const texts = names.map((name) => readFile(`/proc/${pid}/net/${name}`, 'utf8').catch(() => ''));
   return (await Promise.all(texts)).join('');

@@ -1,6 +1,6 @@
 import t from 'tap';
 import { failedAttempts } from './sealed-network.js';
-import { confinedUser, sealedUnit, socketPaths, writablePaths } from './sealed-unit.js';
+import { confinedUser, failureOfUnit, sealedUnit, socketPaths, writablePaths } from './sealed-unit.js';
 
 const unit = `[Service]
 Type=exec
@@ -24,7 +24,7 @@ t.test('a sealed unit writes only to copies, and has its own network and sockets
     relayPid: 7,
     copies,
     formerFiles,
-    sockets: ['/srv/db.sock'],
+    sockets: ['/srv/db.sock', '/srv/uploads/own.sock'],
     yields: true,
   }).split('\n');
   const starting = (pattern: RegExp) => lines.filter((line) => pattern.test(line));
@@ -32,11 +32,11 @@ t.test('a sealed unit writes only to copies, and has its own network and sockets
   t.same(starting(/^(BindPaths|RuntimeDirectory|EnvironmentFile|Network\w+|InaccessiblePaths)=/), [
     'NetworkNamespacePath=/proc/7/ns/net',
     'InaccessiblePaths=-/srv/db.sock',
-    'RuntimeDirectory=%N',
     'BindPaths=/run/%N:/run/shoal-app/shop',
     'BindPaths=/copies/0:/var/lib/shoal-app/shop',
     'BindPaths=/copies/1:/srv/uploads',
     'EnvironmentFile=/etc/shop/.old',
+    'RuntimeDirectory=%N',
   ]);
 });
 
@@ -70,4 +70,9 @@ t.test('attempts to get out are counted for IPv4 and IPv6', async (t) => {
     'Ip: InReceives OutNoRoutes\nIp: 50 1\nTcp: ActiveOpens AttemptFails\nTcp: 9 2\nUdp: NoPorts\nUdp: 4\n';
   t.equal(failedAttempts(`${snmp}Ip6InReceives   \t30\nIp6OutNoRoutes  \t8\n`), 15);
   t.equal(failedAttempts(''), 0);
+});
+
+t.test("a program that never ran hasn't failed", async (t) => {
+  t.same([failureOfUnit('exit-code', 1), failureOfUnit('timeout', 15)], ['it exited with 1', 'it timed out']);
+  for (const status of [0, 125, 226]) t.equal(failureOfUnit('exit-code', status), undefined);
 });

@@ -2,7 +2,7 @@
 export interface Seal {
   /** A process in its network namespace. */
   readonly relayPid: number;
-  /** By each path that the unit may write to: its copy. */
+  /** The copies of the paths and volumes that it uses. */
   readonly copies: ReadonlyMap<string, string>;
   /** By path: an earlier version of a file, which it gets instead. */
   readonly formerFiles: ReadonlyMap<string, string>;
@@ -21,7 +21,8 @@ const replacedKeys =
 /** It would take a copy of a directory for a lost one. */
 const dataGuard = /^ExecStartPre=.*\/etc\/shoal-data\//;
 
-function valuesOf(unit: string, key: string): string[] {
+/** The values of a key in a unit's text. */
+export function valuesOf(unit: string, key: string): string[] {
   return unit.split('\n').flatMap((line) => (line.startsWith(`${key}=`) ? line.slice(key.length + 1) : []));
 }
 
@@ -43,12 +44,14 @@ export function writablePaths(unit: string): string[] {
 }
 
 /** The same unit, with its own network and /run, and with copies of all that it may write to. */
-export function sealedUnit(unit: string, { relayPid, copies, formerFiles, sockets, yields }: Seal): string {
+export function sealedUnit(unit: string, seal: Seal): string {
+  const { relayPid, copies, formerFiles, sockets } = seal;
   const runtime = valuesOf(unit, 'RuntimeDirectory').filter((name) => name !== '%N');
+  const writable = writablePaths(unit);
+  // The copy of a socket leads nowhere, and its program must be able to replace it.
+  const hidden = sockets.filter((socket) => !writable.some((path) => socket.startsWith(`${path}/`)));
   return [
     ...unit.split('\n').filter((line) => !replacedKeys.test(line) && !dataGuard.test(line)),
-    '[Unit]',
-    'CollectMode=inactive-or-failed',
     '[Service]',
     // PrivateNetwork= is only a warning where systemd can't provide it.
     `NetworkNamespacePath=/proc/${relayPid}/ns/net`,
@@ -56,13 +59,20 @@ export function sealedUnit(unit: string, { relayPid, copies, formerFiles, socket
     'PrivateTmp=yes',
     'TemporaryFileSystem=/run',
     'TemporaryFileSystem=/dev/shm:mode=1777',
-    ...sockets.map((path) => `InaccessiblePaths=-${path}`),
-    'RuntimeDirectory=%N',
+    ...hidden.map((path) => `InaccessiblePaths=-${path}`),
     ...runtime.map((name) => `BindPaths=/run/%N:/run/${name}`),
-    ...writablePaths(unit).map((path) => `BindPaths=${copies.get(path)}:${path}`),
+    ...writable.map((path) => `BindPaths=${copies.get(path)}:${path}`),
     `Environment=STATE_DIRECTORY=${stateDirectories(unit).join(':')}`,
     ...valuesOf(unit, 'EnvironmentFile').map((path) => `EnvironmentFile=${formerFiles.get(path) ?? path}`),
     ...[...formerFiles].map(([path, former]) => `BindReadOnlyPaths=${former}:${path}`),
+    ...commonLines(unit, seal),
+  ].join('\n');
+}
+
+/** The end of each sealed unit. */
+export function commonLines(unit: string, { yields }: Seal): string[] {
+  return [
+    'RuntimeDirectory=%N',
     'StandardOutput=journal',
     'SyslogIdentifier=%N',
     'Restart=no',
@@ -71,7 +81,20 @@ export function sealedUnit(unit: string, { relayPid, copies, formerFiles, socket
     'OOMScoreAdjust=1000',
     ...(yields ? ['Nice=19', 'CPUWeight=1', 'IOSchedulingClass=idle'] : []),
     '',
-  ].join('\n');
+  ];
+}
+
+/**
+ * Why a sealed unit has failed, from its properties Result and ExecMainStatus. Undefined: its program never ran, which
+ * may be the copy's fault. 125 is podman's own failure, and 200 to 243 are systemd's.
+ */
+export function failureOfUnit(result: string, status: number): string | undefined {
+  if (result === 'timeout') return 'it timed out';
+  if (result === 'success') return 'it exited';
+  if (result !== 'exit-code') return result === 'resources' ? undefined : 'it was killed';
+  return status === 0 || status === 125 || (status >= 200 && status <= 243)
+    ? undefined
+    : `it exited with ${status}`;
 }
 
 /** The named sockets outside of /run and /tmp in the text of /proc/net/unix, as far as a unit can name them. */
