@@ -1,4 +1,5 @@
 import type { TaskRunView, TaskTrialView, TaskView } from '../api/views/task-views.js';
+import { hasCode, type MaybeCoded } from '../base/errors/coded-text.js';
 
 /** When a task runs: `30 3 * * * Europe/Berlin, on one node`. */
 export function taskWhenWords({ beforeRollout, schedule, timeZone, nodes, takesInput }: TaskView): string {
@@ -49,4 +50,15 @@ const trialOutcomes: Readonly<Record<TaskTrialView['outcome'], string>> = {
 /** Continues a sentence about a task. */
 export function trialWords({ outcome, text }: TaskTrialView): string {
   return `${trialOutcomes[outcome]}: ${text}`;
+}
+
+/** Whether a rollout has stopped because the old release didn't work after the trial of a migration. */
+export function brokeOldRelease({
+  status,
+  nodes,
+}: {
+  readonly status: string;
+  readonly nodes: readonly { readonly failure: MaybeCoded | null }[];
+}): boolean {
+  return status === 'failed' && nodes.some(({ failure }) => failure && hasCode(failure, 'trial-broke-old'));
 }

@@ -5,6 +5,7 @@ import { ApiError } from '../data/api/api-error.js';
 import { call } from '../data/api/operations.js';
 import { applyEvent, cluster } from '../data/state/cluster.js';
 import { AbortRollout } from './abort-rollout.js';
+import { MigrateAnyway } from './migrate-anyway.js';
 
 /** Operations on a rollout: `rollout.pause`, ... */
 type Operation = 'pause' | 'resume' | 'promote' | 'retry' | 'abort';
@@ -88,6 +89,7 @@ export function RolloutActions({ rollout, requests }: RolloutActionsProps): JSX.
           {busy === action ? labels[action].busy : labels[action].idle}
         </button>
       ))}
+      <MigrateAnyway rollout={rollout} />
       {confirming !== undefined && (
         <AbortRollout
           rollout={rollout}

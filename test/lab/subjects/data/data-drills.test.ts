@@ -69,11 +69,16 @@ async function said(script: string): Promise<string> {
   return `${code}: ${stdout}`;
 }
 
-async function deploy(migration: string, page: string, files: Record<string, string> = {}): Promise<string> {
+async function deploy(
+  migration: string,
+  page: string,
+  files: Record<string, string> = {},
+  flags = '',
+): Promise<string> {
   await controller.exec('rm -f /root/notes/escapes /root/notes/needs-outside');
   for (const [name, text] of Object.entries({ 'migration.sql': migration, 'page.sql': page, ...files }))
     await controller.write(`/root/notes/${name}`, text);
-  return said('shoal deploy notes notes --spec cluster.yaml --yes');
+  return said(`shoal deploy notes notes --spec cluster.yaml --yes ${flags}`);
 }
 
 const sql = async (statement: string) =>
@@ -166,6 +171,12 @@ t.test('a migration is tried on a copy first', async (t) => {
     'despite oldVersionWorks',
   );
   t.equal(await leftovers(), '');
+});
+
+t.test('a script can accept in advance that the old release breaks', async (t) => {
+  const flag = '--break-old-release';
+  t.match(await deploy('alter table notes rename text to words', 'select words from notes', {}, flag), /^0:/);
+  t.match(await columns(), 'words');
 });
 
 t.test("a migration that needs the outside isn't tried, and runs", async (t) => {

@@ -5,8 +5,9 @@ import type { Deploy } from '../../terminal/output/brief-rollout.js';
 import { placementText } from '../../terminal/output/planned-placement.js';
 import { warningText } from '../../terminal/output/text.js';
 import { followRollout } from '../fleet/follow-rollout.js';
+import { type BreakOldReleaseFlags, followPastTrial } from './break-old-release.js';
 
-interface FollowFlags {
+interface FollowFlags extends BreakOldReleaseFlags {
   readonly detach?: boolean | undefined;
   readonly wait?: boolean;
   /** In ms. */
@@ -22,9 +23,10 @@ export async function followApplied(
   context: CommandContext,
   client: ControllerClient,
   applied: ApplyResult,
-  { detach = false, wait, timeout }: FollowFlags,
+  flags: FollowFlags,
   deploy?: Deploy,
 ): Promise<void> {
+  const { detach = false, wait, timeout } = flags;
   for (const warning of context.json ? [] : (applied.warnings ?? [])) {
     context.note(warningText(warning, context.paint));
   }
@@ -49,10 +51,8 @@ export async function followApplied(
     return;
   }
   context.progress(() => `revision ${applied.revision} committed\n`);
-  await followRollout(context, client, applied.revision, {
-    wait,
-    timeoutMs: timeout,
-    deploy,
-    isBrief: !context.verbose && !context.json,
-  });
+  const options = { wait, timeoutMs: timeout, deploy, isBrief: !context.verbose && !context.json };
+  await followPastTrial(context, client, applied.revision, flags, () =>
+    followRollout(context, client, applied.revision, options),
+  );
 }

@@ -84,6 +84,7 @@ export interface ApplyFlags {
   readonly yes?: boolean;
   readonly allowReverts?: boolean;
   readonly pastMigrations?: boolean;
+  readonly breakOldRelease?: boolean;
   readonly detach?: boolean;
   readonly wait?: boolean;
   readonly accept?: readonly string[];
@@ -164,6 +165,12 @@ export function withApplyOptions(command: Command): Command {
       "Don't ask if the change reverts other people's changes; removing services still needs --yes",
     )
     .addOption(pastMigrationsOption())
+    .addOption(
+      new Option(
+        '--break-old-release',
+        "Run a migration even if its trial shows that the old release doesn't work afterwards",
+      ).conflicts('detach'),
+    )
     .addOption(strategyOption())
     .option(
       '--accept <path>',

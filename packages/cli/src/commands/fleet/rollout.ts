@@ -125,7 +125,7 @@ const requests: readonly (readonly [Request, string, Send])[] = [
   ],
   [
     'accept',
-    'Continue with a release that failed its checks after its migration had run. Shoal keeps such a release, because the old one may not work with the migrated data. The rest of the rollout only checks health.',
+    'Continue with a release that failed its checks after its migration had run. Shoal keeps such a release, because the old one may not work with the migrated data. The rest of the rollout only checks health. It also runs a migration that has broken the old release in its trial.',
     (client, flags) => client.call('rollout.retry', { ...inputOf(flags), accept: true }),
   ],
   [

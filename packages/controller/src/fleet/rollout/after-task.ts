@@ -1,4 +1,4 @@
-import { type FailureView, hasCode } from '@shoal/common';
+import type { FailureView } from '@shoal/common';
 import type { TargetChange } from '../nodes/targets.js';
 import type { Advance, RolloutNode, RolloutState } from './state.js';
 
@@ -33,9 +33,4 @@ export function canAccept({ status, migrated = [], nodes }: RolloutState): boole
   const isRefused = ({ failure }: RolloutNode): boolean =>
     failure !== null && migrated.includes(failure.service) && ['rehearsal', 'gate'].includes(failure.step);
   return (status === 'failed' || status === 'aborted') && nodes.some(isRefused);
-}
-
-/** Whether it has stopped because the old release didn't work after the trial of a migration. */
-export function brokeOldRelease({ status, nodes }: RolloutState): boolean {
-  return status === 'failed' && nodes.some(({ failure }) => failure && hasCode(failure, 'trial-broke-old'));
 }

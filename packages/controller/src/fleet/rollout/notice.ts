@@ -10,7 +10,8 @@ import {
   seeAction,
   upgradeAction,
 } from '@shoal/common';
-import { brokeOldRelease, canAccept } from './after-task.js';
+import { brokeOldRelease } from '@shoal/common/words';
+import { canAccept } from './after-task.js';
 import { nodeNames } from './node-names.js';
 import { requestWords, restoreCommand } from './requests.js';
 import { nodesAwaitingUpgrade, type RolloutNode, type RolloutState } from './state.js';

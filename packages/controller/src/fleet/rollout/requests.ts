@@ -5,8 +5,9 @@ import {
   ShoalError,
   utcTime,
 } from '@shoal/common';
+import { brokeOldRelease } from '@shoal/common/words';
 import type { TargetChange } from '../nodes/targets.js';
-import { brokeOldRelease, canAccept, withTaskRules } from './after-task.js';
+import { canAccept, withTaskRules } from './after-task.js';
 import { nextTarget } from './offer-next.js';
 import type { Advance, Observation, RolloutNode, RolloutState } from './state.js';
 import { afterPause, withoutTurn, withTurn } from './state.js';
