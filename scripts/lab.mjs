@@ -106,8 +106,8 @@ const slowParts = {
     (await lab('subjects/containers/containers-images.js')).buildImage({ version: '1' }),
   'systems-(oldest|cloud)-edge': () => script('programs/oauth2-proxy.mjs', '--install'),
   'systems-.*-identity': () => script('programs/keycloak.mjs', '--install'),
-  'data-(backups|off-site)': async () => (await lab('subjects/data/backups-layer.js')).ensureBackupsLayers(),
-  'data-off-site': async () => {
+  'data-(backups|off-site|files)': async () => (await lab('subjects/data/backups-layer.js')).ensureBackupsLayers(),
+  'data-(off-site|files)': async () => {
     script('programs/seaweedfs.mjs', '--install');
     await (await lab('subjects/containers/containers-images.js')).buildImage({ version: '1' });
   },

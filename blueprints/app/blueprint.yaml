@@ -104,6 +104,10 @@ parameters:
     default: []
     examples: [[storage]]
     description: Directories in the release that the program may write to, and whose files stay across releases, such as users' uploads
+  homeHasData:
+    type: boolean
+    default: false
+    description: Protect the home directory, /var/lib/shoal-app/SERVICE, like `dataPaths`. It then has backups by default, and stays on one node
   sharedBy:
     type: string
     pattern: &serviceName "^([a-z][a-z0-9-]*)?$"
@@ -256,6 +260,7 @@ parameters:
     minLength: 1
     default: duration
     description: Name of the log field with a request's response time in seconds. Only used with `statusField`
+  #include shared/backups/data-parameters.yaml where="`dataPaths` and `writablePaths`"
   #include shared/backups/off-site-parameter.yaml
 
 variables:
@@ -275,6 +280,7 @@ variables:
   data: /var/lib/shoal-data/{{ dataOwner }}
   # What no other service backs up.
   ownData: "{% if params.dataPaths.size > 0 and params.sharedBy == '' and params.dataOf == '' %}{{ data }}{% endif %}"
+  dataFolders: "{% if ownData != '' %}{% for path in params.dataPaths %}{{ data }}/{{ path }} {% endfor %}{% endif %}"
   releases: /opt/shoal-app/{{ service.name }}
   checksum: "{{ params.upload | split: ':' | last | default: params.sha256 | downcase }}"
   # The name of a release that is a single file.
@@ -405,8 +411,11 @@ steps:
     command: ["/usr/local/sbin/files-{{ params.sharedBy }}", is-filled, "{{ dataOwner }}"]
     timeout: "{{ params.prepareTimeout }}"
     when: params.sharedBy != ''
+  #include shared/backups/data-guard-steps.yaml unit="{{ unit }}"
   #include shared/backups/off-site-steps.yaml user="account" paths="ownData | split: ' ' | concat: params.writablePaths | push: home" volumes="none" holdsBackups="false"
+  #include shared/backups/data-record-step.yaml id="data"
   #include fragments/prepare-steps.yaml
+  #include shared/backups/data-record-step.yaml id="new-data"
   - { id: stop-script, type: file, path: "{{ config }}/stop.sh", template: stop.sh.liquid }
   - id: environment
     type: file
@@ -513,6 +522,9 @@ drain:
   from: environment
   checksNeeds: true
   surge: { unit: "{{ surgeUnit }}", port: "{{ params.surgePort }}", replaces: "{{ params.port }}" }
+
+actions:
+  #include shared/backups/off-site-drill.yaml
 
 metrics:
   #include shared/backups/off-site-metrics.yaml

@@ -270,6 +270,7 @@ parameters:
     minLength: 1
     default: duration
     description: Name of the log field with a request's response time in seconds, if `logFormat` is `json`
+  #include shared/backups/data-parameters.yaml where="the writable `volumes`"
   #include shared/backups/off-site-parameter.yaml
 
 variables:
@@ -291,7 +292,9 @@ steps:
       when: &debianBridge params.network == 'bridge' and facts.osFamily == 'debian',
     }
   - { id: nftables, type: package, name: nftables, when: *debianBridge }
+  #include shared/backups/data-guard-steps.yaml unit="shoal-container-{{ service.name }}.service"
   #include shared/backups/off-site-steps.yaml user="''" paths="none" volumes="params.volumes" holdsBackups="false"
+  #include shared/backups/data-record-step.yaml id="data"
   #include shared/backups/off-site-timer-steps.yaml
   - { id: run, type: service }
 
@@ -330,6 +333,7 @@ process:
     readOnly: "{{ params.readOnly }}"
     healthCommand: "{{ params.healthCommand | json }}"
     startTimeout: "{{ params.startTimeout }}"
+    startCheck: '{% if params.offSite.isGuarded %}["sh", "/etc/shoal-data/{{ service.name }}/guard", "check"]{% endif %}'
     reloadSignal: "{{ params.reloadSignal }}"
     reloadCheck: "{{ params.reloadCheck | json }}"
     stopSignal: "{{ params.stopSignal }}"
@@ -357,6 +361,9 @@ health:
 
 # Without a log of requests, only the load balancers' confirmation shows that they have stopped sending them.
 drain: { settle: 5s, minimum: 0s, grace: "{{ params.streamGrace }}", checksNeeds: true }
+
+actions:
+  #include shared/backups/off-site-drill.yaml
 
 metrics:
   #include shared/backups/off-site-metrics.yaml

@@ -511,6 +511,15 @@ export const subjects: readonly Subject[] = [
     [lab('data/data-backups. data/data-off-site. data/data-restore-stores.'), integration('backup-storage.')],
   ),
   subject(
+    [
+      blueprints('app/ container/'),
+      controller('recovery/backup/data-backups. records/manifests/inherited-data.'),
+      docs('guides/replace-host.md'),
+      common('model/compiler/off-site. model/manifest/local-data. model/spec-checks/check-local-data.'),
+    ],
+    [lab('data/data-files. containers/containers-volumes.'), integration('data-guard.')],
+  ),
+  subject(
     [blueprints('postgresql/')],
     [lab('postgresql/postgresql-password. postgresql/postgresql-site postgresql/postgresql-minority.')],
   ),

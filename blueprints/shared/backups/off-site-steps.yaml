@@ -1,7 +1,28 @@
-#note Manifests only have the steps with exactly this condition if the service has off-site backups.
-- { id: off-site-python, type: package, name: python3, minVersion: "3.10", when: params.offSite.url }
+#note Manifests only have the steps with exactly this condition if the service has backups by restic.
+- id: off-site-python
+  type: package
+  name: python3
+  minVersion: "3.10"
+  hint: &withoutBackups >-
+    The backups of {{ service.name }} need it. Add a source that has it, such as EPEL, or run "shoal package fetch".
+    {%- if params.offSite.isLocal %} To do without backups, set "localBackups: false"{% endif %}
+  when: params.offSite.url
 - { id: off-site-authorities, type: package, name: ca-certificates, when: params.offSite.url }
-- { id: off-site-restic, type: package, name: restic, minVersion: "0.12", when: params.offSite.url }
+- {
+    id: off-site-restic,
+    type: package,
+    name: restic,
+    minVersion: "0.12",
+    hint: *withoutBackups,
+    when: params.offSite.url,
+  }
+- {
+    id: off-site-local,
+    type: directory,
+    path: "/var/backups/shoal-data/{{ service.name }}",
+    mode: "0700",
+    when: params.offSite.isLocal,
+  }
 - {
     id: off-site-home,
     type: directory,
@@ -22,6 +43,30 @@
   when: params.offSite.url
   content: |
     #include shared/backups/kit_storage.py
+- id: off-site-repository
+  type: file
+  path: /etc/shoal-off-site/{{ service.name }}/off_site_repository.py
+  when: params.offSite.url
+  content: |
+    #include shared/backups/off_site_repository.py
+- id: off-site-sqlite
+  type: file
+  path: /etc/shoal-off-site/{{ service.name }}/off_site_sqlite.py
+  when: params.offSite.url
+  content: |
+    #include shared/backups/off_site_sqlite.py
+- id: off-site-backup
+  type: file
+  path: /etc/shoal-off-site/{{ service.name }}/off_site_backup.py
+  when: params.offSite.url
+  content: |
+    #include shared/backups/off_site_backup.py
+- id: off-site-drill
+  type: file
+  path: /etc/shoal-off-site/{{ service.name }}/off_site_drill.py
+  when: params.offSite.url
+  content: |
+    #include shared/backups/off_site_drill.py
 - id: off-site-program
   type: file
   path: /etc/shoal-off-site/{{ service.name }}/off_site.py
@@ -39,6 +84,9 @@
       "service": {{ service.name | json }},
       "node": {{ node.name | json }},
       "home": "/var/lib/shoal-off-site/{{ service.name }}",
+      "local": "/var/backups/shoal-data/{{ service.name }}",
+      "guard": "/etc/shoal-data/{{ service.name }}/guard",
+      "folders": {{ dataFolders | default: "" | split: " " | json }},
       "offSite": {{ params.offSite | json }},
       "user": {{ <<user>> | json }},
       "paths": {{ <<paths>> | json }},

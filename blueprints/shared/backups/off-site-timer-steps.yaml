@@ -4,7 +4,7 @@
   when: params.offSite.url
   content: |
     [Unit]
-    Description=Off-site backup of {{ service.name }}, if one is due (Shoal)
+    Description=Backup of the files of {{ service.name }}, if one is due (Shoal)
     ConditionPathExists=/etc/shoal-off-site/{{ service.name }}/settings.json
 
     [Service]
@@ -21,7 +21,7 @@
   when: params.offSite.url
   content: |
     [Unit]
-    Description=Off-site backups of {{ service.name }} (Shoal)
+    Description=Backups of the files of {{ service.name }} (Shoal)
 
     [Timer]
     OnActiveSec=30s

@@ -61,6 +61,7 @@ import { createAuditLog } from './records/audit/audit.js';
 import { BlueprintLibrary } from './records/blueprints/blueprint-library.js';
 import { CertificateStore } from './records/certificates/certificate-store.js';
 import { ClusterDefaults } from './records/cluster/cluster-defaults.js';
+import { servicesWithData } from './records/manifests/inherited-data.js';
 import { asWritten, Manifests } from './records/manifests/manifests.js';
 import { Revisions } from './records/manifests/revisions.js';
 import { KeySetStore } from './records/signing-keys/key-set-store.js';
@@ -486,6 +487,12 @@ function createEnrollment(
       gossipKeys: () => gossipKeys.current(),
       checkName: (node) =>
         checkNameFree(node, { nodes: nodes.places(), active: rollouts.versions.lastSuccess }, manifests),
+      inheritedBy(place) {
+        const { goodContent } = rollouts.versions;
+        return goodContent
+          ? servicesWithData(goodContent, place, nodes.places(), nodes.certificates.removedNames())
+          : [];
+      },
       stored: (record) => nodes.stored(record),
     },
     { certificateTtlMs: config.certificateTtlMs, now },

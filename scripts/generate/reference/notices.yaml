@@ -560,8 +560,13 @@ Backups:
     means: The service has missed two backups, and the time for making one (at most an hour) has passed too.
     remedy: Look for the backup's error with `shoal service show SERVICE` and `shoal logs --service SERVICE`.
   data-backup-failed:
-    shows: ["The off-site backup of … has failed"]
-    means: A node couldn't copy the service's files to the [bucket](docs/guides/off-site.md), or made no progress for five minutes.
+    shows:
+      [
+        "The backup of … has failed",
+        "The backup of … has no room on its host",
+        "The data of … is gone from a node",
+      ]
+    means: A node couldn't back up the service's files on its host or to the [bucket](docs/guides/off-site.md), or made no progress for five minutes. Data that is [gone](docs/guides/off-site.md#when-a-host-has-lost-its-data) isn't backed up.
     remedy: Read the error with `shoal logs --service SERVICE --source off-site`. The node tries again after five minutes.
   backups-paused:
     shows: ["The backups of … are paused", "Scheduled backups of the controller are paused since its restore"]

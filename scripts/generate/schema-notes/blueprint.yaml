@@ -189,6 +189,7 @@ process.container.readOnly:
   default: false
 process.container.healthCommand: Command in the container that exits with 0 if it is healthy. It replaces health.
 process.container.startTimeout: How long the container may take to become healthy. It replaces health.deadline.
+process.container.startCheck: A command on the host that must succeed before each start, also of a task.
 process.container.reloadCheck: Command in the container that tests changed files before reloadSignal is sent.
 process.container.reloadSignal: "Signal that reloads the program: SIGHUP, SIGUSR1 or SIGUSR2. Without it, changed files and secrets restart the container."
 process.container.stopSignal: "Signal for a graceful stop. Default: the image's."

@@ -24,7 +24,7 @@ services.*.placement.spread:
   description: Set it to `site` to spread the instances evenly over all locations that have free nodes.
   default: node
 services.*.placement.moveAfter:
-  description: How long a node must be down before its instance is started on another node, or `never`.
+  description: How long a node must be down before its instance is started on another node, or `never`. A service with data only moves if this is set.
   default: 2m
   examples: [30s, never]
 services.*.nodes:

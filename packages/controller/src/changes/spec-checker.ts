@@ -22,6 +22,7 @@ import {
   type HiddenNames,
   internServices,
   isMapping,
+  localDataProblems,
   memoizeByIdentity,
   type NodePlace,
   type NodeWithAddress,
@@ -187,6 +188,8 @@ export class SpecChecker {
       request.scope,
     );
     await this.#checkPlainSecrets({ spec, blueprints }, running, document, text);
+    const split = localDataProblems({ spec, blueprints }, running.map(asWritten), nodes.places(), document);
+    await this.#refuseUnlessRollback(split, text);
     await runBlueprintChecks(spec, blueprints, nodes.places(), document);
     checkEmailDomains({ spec, blueprints }, running, document);
     const withSystemd = nodes.places().filter(({ name }) => nodes.facts(name)['supervisor'] === 'systemd');
@@ -239,14 +242,17 @@ export class SpecChecker {
     document: YamlDocument,
     text: string,
   ): Promise<void> {
-    const { manifests, revisions, rollouts } = this.#deps;
+    const { manifests, rollouts } = this.#deps;
     // Until a revision has succeeded, changes start from the one that failed.
     const base = rollouts.versions.spec === 0 ? [] : [await manifests.content(rollouts.versions.spec)];
     const held = [...running, ...base].map((content) => asWritten(content).spec);
-    const problems = addedPlainSecrets(spec, blueprints, held, document);
+    await this.#refuseUnlessRollback(addedPlainSecrets(spec, blueprints, held, document), text);
+  }
+
+  /** The text of an earlier revision is a rollback, such as a revert in Git. */
+  async #refuseUnlessRollback(problems: readonly Problem[], text: string): Promise<void> {
     if (problems.length === 0) return;
-    // The text of an earlier revision is a rollback, such as a revert in Git.
-    const hashes = (await revisions.list(mostRevisions)).flatMap(({ specHash, sentHash }) => [
+    const hashes = (await this.#deps.revisions.list(mostRevisions)).flatMap(({ specHash, sentHash }) => [
       specHash,
       sentHash,
     ]);

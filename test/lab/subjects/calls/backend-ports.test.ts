@@ -124,7 +124,7 @@ t.test('a purge keeps the user that owns files in a writable path', async (t) =>
   const app = (command: string[], writablePaths = ['/srv/uploads']) => ({
     blueprint: 'app',
     nodes: ['web'],
-    params: { tasksOnly: true, writablePaths },
+    params: { tasksOnly: true, writablePaths, localBackups: false },
     tasks: { work: { command } },
   });
   const withApps = (apps: object) =>

@@ -13,6 +13,8 @@ const packages = [
   'busybox-static',
   'docker-registry',
   'skopeo',
+  'restic',
+  'python3',
 ];
 const units = ['haproxy', 'docker-registry'];
 

@@ -166,7 +166,7 @@ t.test('a mount that hangs is named, and holds up neither later changes nor othe
   const app = (port: number, answer: string, writablePaths: readonly string[] = []) => {
     const server = `require('node:http').createServer((_, response) => response.end('${answer}')).listen(${port})`;
     const params = { package: 'sed', command: ['/usr/lib/shoal/node', '-e', server], port, writablePaths };
-    return { blueprint: 'app', nodes: ['node2'], params };
+    return { blueprint: 'app', nodes: ['node2'], params: { ...params, localBackups: false } };
   };
   const apply = async (notes: object, blog: object) => {
     const wanted = { cluster: 'shoal', rollout: { gate: { observe: '0s' } }, services: { notes, blog } };

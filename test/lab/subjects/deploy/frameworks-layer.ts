@@ -10,7 +10,7 @@ const packages = [
   ...['redis-server', 'python3-redis', 'haproxy', 'socat', 'python3-venv', 'nodejs'],
 ];
 /** Shoal installs these. */
-const offered = ['default-jre-headless', 'postgresql-15-ip4r'];
+const offered = ['default-jre-headless', 'postgresql-15-ip4r', 'restic'];
 
 /** Layers with the packages that the guides for frameworks need. */
 export async function ensureFrameworksLayers(): Promise<string> {
@@ -27,7 +27,7 @@ export async function ensureGiteaLayers(): Promise<string> {
 
 const platform = [
   ...['postgresql', 'etcd-server', 'python3-etcd', 'stunnel4', 'patroni', 'pgbackrest'],
-  ...['haproxy', 'socat', 'syncthing'],
+  ...['haproxy', 'socat', 'syncthing', 'restic'],
 ];
 const applications = [
   ...['redmine-pgsql', 'dbconfig-no-thanks', 'redmine', 'puma'],

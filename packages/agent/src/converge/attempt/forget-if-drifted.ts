@@ -1,6 +1,7 @@
 import { readFile, readlink } from 'node:fs/promises';
 import { sha256 } from '@shoal/common';
 import { digestOfFile, fileAt } from '../adopt/config-files.js';
+import { withoutLauncher } from '../container/image-volumes.js';
 import type { HostAccess } from '../context/host-access.js';
 import { checksumOf } from '../files/checksum.js';
 import type { RenderedStep } from '../model/rendered.js';
@@ -21,8 +22,11 @@ export async function forgetIfDrifted(step: RenderedStep, service: string, state
   if (applied === undefined || known === undefined) return;
   const there = await digestThere(step);
   if (there === known.digest) return;
-  if (step.type === 'file' && step.essential !== undefined && there === sha256(step.content)) return;
-  if (step.type === 'file' && step.former?.some((text) => there === sha256(text))) return;
+  if (step.type === 'file' && step.essential !== undefined) {
+    const unit = withoutLauncher(await readFile(step.path, 'utf8').catch(() => ''));
+    if ([step.content, step.essential, ...(step.former ?? [])].some((text) => withoutLauncher(text) === unit))
+      return;
+  }
   const { [step.path]: _, ...files } = applied.files;
   await state.update(setApplied(service, { ...applied, files }));
 }

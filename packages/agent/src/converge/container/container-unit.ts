@@ -116,6 +116,7 @@ export function containerUnit(plan: ContainerPlan, part: 'whole' | 'former' | 'e
     'LogRateLimitIntervalSec=30s',
     'LogRateLimitBurst=300000',
     `ExecStartPre=-${execLine(['sh', '-c', backoff, 'sh', `${copies}/delay`, `${identifier}.service`])}`,
+    ...(part === 'whole' ? startCheck(plan) : []),
     ...copy('install', '-m', '0444').map((line) => `ExecStartPre=${line}`),
     ...permit(plan, copies).map((command) => `ExecStartPre=${execLine(command)}`),
     `ExecStart=${execLine(runCommand(plan, copies, stopSeconds, part !== 'essential', options), ' \\\n  ')}`,
@@ -159,10 +160,15 @@ export function containerTask(plan: ContainerPlan, task: ManifestTask): string[]
     `RuntimeDirectory=${directory}`,
     'RuntimeDirectoryMode=0700',
     `WorkingDirectory=${copies}`,
+    ...startCheck(plan),
     ...[...copy, ...permit(plan, copies)].map((words) => `ExecStartPre=${execLine(words)}`),
     `ExecStart=${execLine(taskCommand(task, run), ' \\\n  ')}`,
     `ExecStopPost=-${execLine([...podman, 'rm', '--force', '--ignore', '--time=0', '--volumes', name])}`,
   ];
+}
+
+function startCheck({ settings }: ContainerPlan): string[] {
+  return settings.startCheck?.length ? [`ExecStartPre=${execLine(settings.startCheck)}`] : [];
 }
 
 /** The commands that give the copies their own modes and owners. A reload keeps them. */
@@ -212,7 +218,9 @@ function runCommand(
   // Not the service's own name: in the container, that would hide a host with this name.
   const hostname = isWhole && settings.network === 'bridge' ? containerName(service).slice(0, 63) : undefined;
   return [
-    ...podmanRun(program, image, isWhole ? volumes : []),
+    ...(isWhole
+      ? podmanRun(program, plan, [...volumes, ...files.map(({ path }) => ({ path }))])
+      : [...program, 'run']),
     ...options,
     // podman's own defaults fail on hosts that don't allow raising limits.
     ...ulimit('nofile', facts['maxOpenFiles']),

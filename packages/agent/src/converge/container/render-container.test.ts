@@ -77,7 +77,15 @@ t.test('the image comes before everything that restarts the container', async (t
   const { steps, process, health } = await render({ secrets: { word: 'x' } });
   t.strictSame(
     steps.map(({ id }) => id),
-    ['podman', 'container.image', 'container.unit', 'container.secret.word', 'container.enable', 'run'],
+    [
+      'podman',
+      'container.image',
+      'container.volumes',
+      'container.unit',
+      'container.secret.word',
+      'container.enable',
+      'run',
+    ],
   );
   t.match(process, { unit: 'shoal-container-web.service', container: 'shoal-web' });
   t.equal(health, null);
@@ -214,10 +222,10 @@ t.test('the reload signal bypasses podman, which restarts no container of an ear
   t.match(unitOf(service), direct);
   const withoutMac = unitOf(service).replace(/ +--mac-address=02:.*\n/, '');
   t.not(withoutMac, unitOf(service));
-  const earlier = withoutMac.replace(
-    direct,
-    'ExecReload=podman --events-backend=none kill --signal=SIGHUP shoal-web',
-  );
+  const plain = 'ExecStart=podman \\\n  --events-backend=none \\\n  run \\\n';
+  const earlier = withoutMac
+    .replace(/^ExecStart=.*?^ {2}sh \\\n/ms, plain)
+    .replace(direct, 'ExecReload=podman --events-backend=none kill --signal=SIGHUP shoal-web');
   const directory = t.testdir({ unit: earlier });
   const step = {
     ...service.steps.find(({ id }) => id === 'container.unit'),

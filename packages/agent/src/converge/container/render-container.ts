@@ -16,6 +16,7 @@ import type { RenderedFile, RenderedStep, RenderedTaskRunner } from '../model/re
 import type { TemplateContext } from '../template/context.js';
 import { invalid, secretsDirectory } from './container-settings.js';
 import { containerTask, containerUnit, type MountedFile } from './container-unit.js';
+import { keepVolumesStep } from './image-volumes.js';
 import { imageStep } from './render-image.js';
 
 /** A service with a container, in the terms of any other service. */
@@ -79,6 +80,7 @@ export function renderContainer(
     steps: [
       ...own.slice(0, afterPackages),
       image,
+      keepVolumesStep(service.name, settings.volumes ?? []),
       ...own.slice(afterPackages, -1),
       // A rollback restores the unit last, so systemd can't restart the old one with the new files. But a migration
       // needs the new files, and a power cut during it must not start the new image.

@@ -8,6 +8,7 @@ import {
   type ServiceSpec,
   ShoalError,
   type Spec,
+  withOffSite,
 } from '@shoal/common';
 import type { CommandContext } from '../../terminal/context.js';
 import { readSpec } from '../blueprint/read-spec.js';
@@ -29,7 +30,6 @@ export async function wantedPackages(
   const isDefault = flags.spec === undefined && names.length + services.length === 0;
   const written = flags.spec === undefined ? undefined : await readSpec(flags.spec);
   const spec = isDefault ? await clusterSpec(context) : written && parseSpec(written.spec, written.file);
-  services.push(...Object.values(spec?.services ?? {}));
   const words = [...names];
   if (spec) words.push('nftables');
   const network = isDefault
@@ -38,11 +38,17 @@ export async function wantedPackages(
   if (network?.encryption === 'wireguard') words.push('wireguard-tools', 'wireguard-go');
   if (names.length === 0) words.push(...agentDependencies);
   // Built-in blueprints need no controller, so they work on the other side of an air gap.
-  const builtIn =
-    isDefault || services.length === 0 ? undefined : await loadBlueprints([builtinBlueprintsDir()]);
+  const used = new Set(
+    [...services, ...Object.values(spec?.services ?? {})].map(({ blueprint }) => blueprint),
+  );
+  const builtIn = isDefault || used.size === 0 ? undefined : await loadBlueprints([builtinBlueprintsDir()]);
+  const found = new Map<string, Blueprint>();
+  for (const name of used) found.set(name, builtIn?.get(name) ?? (await findBlueprint(context, name)));
+  // Backups are implied, and need packages of their own.
+  if (spec) services.push(...Object.values(withOffSite(spec, found).services));
   for (const service of services) {
-    const blueprint = builtIn?.get(service.blueprint) ?? (await findBlueprint(context, service.blueprint));
-    words.push(...(await neededPackages(blueprint, service)));
+    const blueprint = found.get(service.blueprint);
+    if (blueprint) words.push(...(await neededPackages(blueprint, service)));
   }
   return [...new Set(words)].sort();
 }

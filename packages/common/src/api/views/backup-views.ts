@@ -37,10 +37,12 @@ export interface DataBackupView {
    */
   readonly data?: 'database' | 'directories' | 'volumes';
   /**
-   * `late`: two backups were missed; `unknown`: no node reports its backups; `unmanaged`: it has no off-site backups;
-   * `local`: no backup has left its host; `paused`: a restore isn't confirmed; `failing`: the off-site backup fails.
+   * `late`: two backups were missed; `unknown`: no node reports its backups; `unmanaged`: nothing backs it up;
+   * `local`: no backup has left its host; `paused`: a restore isn't confirmed; `failing`: the last backup has failed.
    */
   readonly state: 'ok' | 'late' | 'none' | 'unknown' | 'unmanaged' | 'local' | 'paused' | 'failing';
+  /** Why it is `failing`. Absent: its log has the error. */
+  readonly cause?: 'no-room' | 'data-lost';
   readonly lastAt: Timestamp | null;
   /** The time of the newest backup that is stored outside its host; null: there is none. */
   readonly leftHostAt?: Timestamp | null;

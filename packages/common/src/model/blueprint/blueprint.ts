@@ -74,6 +74,7 @@ export interface ContainerDefinition {
   readonly healthCommand?: string | readonly string[];
   readonly startTimeout?: string;
   readonly reloadSignal?: string;
+  readonly startCheck?: string | readonly string[];
   readonly reloadCheck?: string | readonly string[];
   readonly stopSignal?: string;
   readonly stopTimeout?: string;

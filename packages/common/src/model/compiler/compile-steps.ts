@@ -22,6 +22,8 @@ export function compileSteps({ steps, drain }: Pick<Blueprint, 'steps' | 'drain'
 /** The `when` of parts that bring a whole program, and whether it holds. */
 const optionalPrograms: Readonly<Record<string, (params: Params) => unknown>> = {
   'params.offSite.url': ({ offSite }) => isMapping(offSite) && offSite['url'],
+  'params.offSite.isLocal': ({ offSite }) => isMapping(offSite) && offSite['isLocal'],
+  'params.offSite.isGuarded': ({ offSite }) => isMapping(offSite) && offSite['isGuarded'],
   "params.phpRoot != ''": ({ phpRoot }) => phpRoot,
 };
 

@@ -77,3 +77,24 @@ t.test("a copy of a database reads the original's folder with its key, and write
     restore: { repository: { path: '/shop/databases/db', 'cipher-pass': { secret: 'db.backup-key' } } },
   });
 });
+
+t.test(
+  'without offSite, only services that declare data get a guard and backups on their host',
+  async (t) => {
+    const stepsOf = (params: object, more = {}) => {
+      const text = JSON.stringify({ cluster: 'c', services: { shop: { ...app('a', params), ...more } } });
+      const spec = withImplied(parseSpec(text, 'x'), blueprints);
+      const node = { name: 'a', site: 's' };
+      const [service] = compileManifest({ spec, blueprints, clusterId: 'c', node, revision: 1 }).services;
+      return service?.steps.map(({ id }) => id).filter((id) => /^(data-guard|off-site-restic)$/.test(id));
+    };
+    const [dataPaths, both] = [['uploads'], ['data-guard', 'off-site-restic']];
+    t.same(stepsOf({ dataPaths }), both);
+    t.same(stepsOf({ dataPaths }, { perNode: { a: { offSite: { restore: 'never' } } } }), both);
+    t.same(stepsOf({ writablePaths: ['/srv/files'] }), both);
+    t.same(stepsOf({ dataPaths, localBackups: false }), ['data-guard']);
+    t.same(stepsOf({ dataPaths, localData: 'cache' }), []);
+    t.same(stepsOf({ writablePaths: ['/run/shop'] }), []);
+    t.same(stepsOf({}), []);
+  },
+);

@@ -71,6 +71,7 @@ const settings = {
   readOnly: flag,
   healthCommand: words,
   startTimeout: durationSchema,
+  startCheck: words,
   reloadCheck: words,
   reloadSignal: { type: 'string', enum: ['SIGHUP', 'SIGUSR1', 'SIGUSR2'] },
   stopSignal: { type: 'string', enum: ['SIGTERM', 'SIGQUIT', 'SIGINT', 'SIGUSR1', 'SIGUSR2', 'SIGWINCH'] },

@@ -65,6 +65,8 @@ export interface ContainerSettings {
   readonly reloadSignal?: 'SIGHUP' | 'SIGUSR1' | 'SIGUSR2';
   /** Runs in the container before `reloadSignal`, with the new files. If it fails, so does the change. */
   readonly reloadCheck?: readonly string[];
+  /** A command on the host that must succeed before each start, also of a task. */
+  readonly startCheck?: readonly string[];
   readonly stopSignal?: string;
   readonly stopTimeout?: Duration;
 }

@@ -105,11 +105,14 @@ const lostAtNewPort = 'requests fail while a backend changes its port';
 const mixedVersions = 'by default, a split sends a page and its scripts to different backends';
 const foreignPeers = "another service's certificate for the same name gives access to its data";
 const emptyAfterLoss = 'it starts empty if its data and its backups are lost';
+const startsEmpty = 'it starts empty after the loss of its data, and has no backups by default';
 const hiddenHealth = "by default, a site's /healthz answers 200 even if all its backends are down";
 
 /** What is known to be wrong in released versions, by what it puts at risk. */
 export const releasedFaults: Readonly<Record<'data' | 'security' | 'other', readonly Fault[]>> = {
   data: [
+    ['app', '1.0.0', '1.3.0', startsEmpty, 'dataPaths'],
+    ['container', '1.0.0', '1.4.0', startsEmpty, 'volumes'],
     ['files', '1.0.0', '1.1.0', 'emptying a shared folder on one node deletes its files on all'],
     ['files', '1.0.0', '1.4.0', emptyAfterLoss, 'shared'],
     ['haproxy', '1.0.0', '1.5.0', 'a restart overwrites the access log'],
@@ -274,6 +277,12 @@ export const releasedChanges: readonly ReleasedChange[] = [
     since: { app: '1.3.0' },
     with: ['phpRoot'],
     text: 'After the update, load balancers keep each visitor on one of its nodes, with a cookie. If its sessions are in a database or in Redis, you can then set "phpSessions: shared"',
+  },
+  {
+    name: 'local-backups',
+    since: { app: '1.3.0', container: '1.4.0' },
+    with: ['dataPaths', 'writablePaths', 'volumes'],
+    text: 'The update installs restic and Python 3.10 or newer, and backs up its files daily in /var/backups, unless "offSite" does. For offline nodes, first run "shoal package fetch restic python3". To do without, update with "localBackups: false" or "localData: cache", and the new version in "blueprint", in one change',
   },
   {
     name: 'chunked-body-size',

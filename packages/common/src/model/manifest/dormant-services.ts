@@ -1,8 +1,9 @@
 import type { BlueprintSet } from '../blueprint/blueprint-set.js';
 import type { Spec } from '../spec/spec.js';
+import { isNodeBound } from './local-data.js';
 import { type NodePlace, runsOn } from './resolve-params.js';
 
-/** Services with `peers` that run nowhere, and the nodes that ran them last. Those nodes still have the data. */
+/** Services with `peers`, or with data and a count of 0, that run nowhere, and the nodes that ran them last. Those nodes still have the data. */
 export type DormantServices = Readonly<Record<string, readonly string[]>>;
 
 /** The dormant services after a change from `before` to `after`. */
@@ -16,7 +17,13 @@ export function dormantServices(
     return nodes.filter((node) => service && runsOn(service, node)).map((node) => node.name);
   };
   const running = Object.entries(before.spec.services)
-    .filter(([, { blueprint }]) => before.blueprints.get(blueprint)?.peers !== undefined)
+    .filter(([name, service]) => {
+      const blueprint = before.blueprints.get(service.blueprint);
+      return (
+        blueprint?.peers !== undefined ||
+        (Object.hasOwn(after.services, name) && isNodeBound(service, blueprint))
+      );
+    })
     .map(([name]) => [name, runners(before.spec, name)] as const)
     .filter(([, holders]) => holders.length > 0);
   const all = [...Object.entries(before.dormant ?? {}), ...running];

@@ -45,11 +45,12 @@ export function exposuresOf(blueprint: Blueprint, secrets: ReadonlySet<string>):
 }
 
 function readableOutsideSteps({ process, health, metrics }: Blueprint): Readable[] {
-  const { entrypoint, command, environment, healthCommand, reloadCheck } = process.container ?? {};
+  const { entrypoint, command, environment, healthCommand, startCheck, reloadCheck } =
+    process.container ?? {};
   return [
     [process.command, "the process's command line", `: ${inProcessList}; use its environment or a file`],
     [
-      [entrypoint, command, environment, healthCommand, reloadCheck],
+      [entrypoint, command, environment, healthCommand, startCheck, reloadCheck],
       "the container's command or environment",
       `: nodes will refuse it; use the container's "secrets"`,
     ],

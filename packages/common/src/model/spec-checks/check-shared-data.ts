@@ -52,7 +52,8 @@ function sharingMistake(
 
 /** Warns of applications whose nodes each have other files in `dataPaths`. */
 export function unsharedDataWarning(service: ServiceSpec, nodes: readonly NodePlace[]): string | undefined {
-  const { dataPaths, sharedBy, dataOf } = service.params ?? {};
+  const { dataPaths, sharedBy, dataOf, localData = 'single' } = service.params ?? {};
+  if (localData !== 'single' || service.count === 1) return undefined;
   if (!Array.isArray(dataPaths) || dataPaths.length === 0 || sharedBy || dataOf) return undefined;
   if (nodes.filter((node) => runsOn(service, node)).length < 2) return undefined;
   return 'each node has its own files in dataPaths, and visitors only see those of the node that answers. To share them, set sharedBy';

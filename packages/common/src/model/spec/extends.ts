@@ -41,6 +41,8 @@ const inheritances = new Map<BlueprintKind, Inheritance>([
         'scratchPaths',
         'dataPaths',
         'sharedBy',
+        'localData',
+        'localBackups',
       ],
     },
   ],

@@ -2,6 +2,7 @@ import { isDeepStrictEqual } from 'node:util';
 import {
   type BlueprintSet,
   canonicalJson,
+  type DormantServices,
   getOrAdd,
   type ListeningPort,
   type NodeWithAddress,
@@ -18,8 +19,9 @@ import {
 import type { DrainRequests } from '../../fleet/nodes/drain-requests.js';
 import type { Nodes } from '../../fleet/nodes/nodes.js';
 import type { Rollouts } from '../../fleet/rollout/rollouts.js';
-import type { Manifests } from '../../records/manifests/manifests.js';
+import { asWritten, type Manifests } from '../../records/manifests/manifests.js';
 import type { AbsenceTracker } from './absence-tracker.js';
+import { dataPin } from './data-pins.js';
 import type { Demand, Host } from './model.js';
 import { place } from './place.js';
 import { placementView, shortageText } from './reasons.js';
@@ -94,7 +96,8 @@ export class Placer {
 
   /** `spec`: as it was written. */
   async place(spec: Spec, blueprints: BlueprintSet, options: PlacerOptions = {}): Promise<SpecPlacement> {
-    const { before, coming, versionOf } = await this.#newest();
+    const { before, coming, versionOf, dormant = {} } = await this.#newest();
+    const advice = new Map<string, string>();
     const nodes = this.#deps.nodes.addressedPlaces();
     const desired = this.#desired();
     const placement: Record<string, readonly string[]> = {};
@@ -107,8 +110,11 @@ export class Placer {
         versionOf(old) !== blueprints.get(service.blueprint)?.version ||
         !isDeepStrictEqual({ ...old, count: 0 }, { ...service, count: 0 });
       const ports = await portsOn(nodes, name, service, blueprints);
+      const pin = this.#pin(name, spec, blueprints, desired.get(name) ?? dormant[name] ?? []);
+      advice.set(name, pin?.advice ?? '');
       const wanted = {
         ...demandOf(name, service, isEdited),
+        ...pin?.demand,
         ...this.#instances(name, desired.get(name) ?? [], coming.get(name)),
         failed: options.failed?.get(name) ?? new Set<string>(),
         ports: (node: string) => ports.get(node) ?? [],
@@ -136,9 +142,26 @@ export class Placer {
       views.push(placementView(placed, demand));
       const text = shortageText(placed, demand);
       const isNew = count - chosen.length > lacks || chosen.length < Math.min(count, demand.current.size);
-      if (text !== undefined) shortages.push({ service, text, isNew });
+      if (text !== undefined) shortages.push({ service, text: text + advice.get(service), isNew });
     }
     return { placement, views, shortages };
+  }
+
+  /** `last`: the nodes that run the service, or that ran it last. */
+  #pin(
+    name: string,
+    spec: Spec,
+    blueprints: BlueprintSet,
+    last: readonly string[],
+  ): ReturnType<typeof dataPin> {
+    const { nodes, rollouts } = this.#deps;
+    const service = spec.services[name];
+    const { goodContent } = rollouts.versions;
+    if (service?.count === undefined || !goodContent) return undefined;
+    const holders = nodes.places().filter((node) => last.includes(node.name) && runsOn(service, node));
+    const good = asWritten(goodContent).spec.services[name];
+    const history = { good, last, holders: holders.map((node) => node.name) };
+    return dataPin(spec, service, blueprints.get(service.blueprint), history);
   }
 
   /** The services as written in the revision that runs or is being rolled out, and the nodes that a rollout adds. */
@@ -146,11 +169,12 @@ export class Placer {
     before: Map<string, ServiceSpec>;
     coming: Map<string, readonly string[]>;
     versionOf: (service: ServiceSpec) => string | undefined;
+    dormant?: DormantServices | undefined;
   }> {
     const { rollouts, manifests, nodes } = this.#deps;
     const revision = rollouts.versions.wanted;
     if (revision === 0) return { before: new Map(), coming: new Map(), versionOf: () => undefined };
-    const { spec, written = spec, placement = {}, blueprints } = await manifests.content(revision);
+    const { spec, written = spec, placement = {}, blueprints, dormant } = await manifests.content(revision);
     const renamed = renamedSince(nodes.places(), revision);
     const changing = new Set(rollouts.running.flatMap(({ services }) => services));
     const coming = Object.entries(placement)
@@ -159,6 +183,7 @@ export class Placer {
     return {
       before: new Map(Object.entries(written.services)),
       coming: new Map(coming),
+      dormant,
       versionOf: ({ blueprint }) => blueprints.get(blueprint)?.version,
     };
   }

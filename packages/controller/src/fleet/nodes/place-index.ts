@@ -45,6 +45,6 @@ export class PlaceIndex {
 }
 
 /** What a node's manifest depends on. */
-export function placeOf({ name, site, formerNames }: NodeRecord): NodePlace {
-  return formerNames === undefined ? { name, site } : { name, site, formerNames };
+export function placeOf({ name, site, formerNames, inherits }: NodeRecord): NodePlace {
+  return { name, site, ...(formerNames && { formerNames }), ...(inherits && { inherits }) };
 }

@@ -43,6 +43,8 @@ export interface EnrollmentDeps {
   readonly gossipKeys: () => readonly Buffer[];
   /** Rejects if a name that no node has can't be used yet. Default: all can. */
   readonly checkName?: (name: string) => Promise<void>;
+  /** The services that must not start empty on a new host in this place. Default: none. */
+  readonly inheritedBy?: (place: { name: string; site: string }) => readonly string[];
   /** Called after storing a record. */
   readonly stored: (record: NodeRecord) => void;
 }
@@ -90,9 +92,11 @@ export class Enrollment {
       await this.#deps.checkName?.(name);
       growth.check(place);
       const issued = await this.#issue(name, request.csrPem);
+      const inherits = this.#deps.inheritedBy?.(place) ?? [];
       const record: NodeRecord = {
         name,
         site: place.site,
+        ...(inherits.length > 0 && { inherits }),
         enrolledAt: this.#options.now(),
         agentVersion: request.agentVersion.slice(0, 100),
         enrolledBy: hashesOf(request),

@@ -19,6 +19,8 @@ export interface NodeRecord extends NamedNode {
   /** The site that its agent reports, if moving there needs approval. */
   readonly pendingSite?: string;
   readonly enrolledAt: number;
+  /** The services that had their data on another host when it enrolled. Absent: none. */
+  readonly inherits?: readonly string[];
   readonly agentVersion: string;
   /**
    * SHA-256 (hex) of the token's secret and the signing request used to enroll. A host that repeats both

@@ -13,6 +13,7 @@ import {
   sharedContent,
   sharedContentHash,
 } from '@shoal/common';
+import { withInheritedData } from './inherited-data.js';
 import type { NodePlace, RevisionContent } from './manifests.js';
 
 /** A node's manifest at a revision. */
@@ -100,7 +101,9 @@ export class SpecCompiler {
     const former = this.#revision === 0 ? undefined : formerNameAt(node, this.#revision);
     const shared = this.#shared({ name: former?.name ?? node.name, site: node.site });
     if (ShoalError.is(shared)) return shared;
-    return new LazyManifest({ ...shared.manifest, node: node.name, revision: this.#revision });
+    const { services: all } = shared.manifest;
+    const services = node.inherits ? withInheritedData(all, node.inherits) : all;
+    return new LazyManifest({ ...shared.manifest, services, node: node.name, revision: this.#revision });
   }
 
   /** The manifest of any node with the same content. */

@@ -34,6 +34,8 @@ import type { RevisionRecord, Revisions } from './revisions.js';
 /** A node's name and site. */
 export interface NodePlace extends NamedNode {
   readonly site: string;
+  /** See `NodeRecord`. */
+  readonly inherits?: readonly string[];
 }
 
 /** Versions of secrets, by name. */

@@ -60,8 +60,12 @@ t.test('each service with data is listed, and a missing or late backup gives a w
 
 t.test('data is good once a current backup has left its host', async (t) => {
   const offSite = { url: 'https://s3.example/b', accessKeyId: 'id', secretKey: { secret: 'key' } };
-  const judge = (blueprint: string, byNode: Record<string, number>[], more = {}) => {
-    const text = JSON.stringify({ cluster: 'c', services: { s: { blueprint, nodes: 'all' } }, ...more });
+  const judge = (blueprint: string, byNode: Record<string, number>[], more = {}, params = {}) => {
+    const text = JSON.stringify({
+      cluster: 'c',
+      services: { s: { blueprint, nodes: 'all', params } },
+      ...more,
+    });
     const spec = withImplied(parseSpec(text, 'cluster.yaml'), blueprints);
     const nodes = byNode.map((_, at) => ({ name: `n${at}`, site: 'default', services: [{ service: 's' }] }));
     const samples = byNode.map((values, at) => ({
@@ -89,6 +93,10 @@ t.test('data is good once a current backup has left its host', async (t) => {
     "new local ones don't help",
   );
   t.same(judge('app', [{}]), ['unmanaged', null]);
+  const declared = { dataPaths: ['uploads'] };
+  t.same(judge('app', [copied(30)], {}, declared), ['local', null]);
+  t.same(judge('app', [copied(60)], {}, declared), ['late', null]);
+  t.same(judge('app', [{ ...copied(1), off_site_data_is_lost: 1 }], {}, declared), ['failing', null]);
   t.same(judge('app', [copied(1), copied(2)], { offSite }), ['ok', 2]);
   t.same(judge('app', [copied(1), copied(4)], { offSite }), ['late', 4], 'each node has its own files');
   t.same(judge('app', [copied(1), {}], { offSite }), ['unknown', 1]);

@@ -24,14 +24,16 @@ type Runner = Pick<NodeView, 'name' | 'site'> & {
   readonly services: readonly { readonly service: string }[];
 };
 type Samples = ReturnType<StatStorage['latest']>;
-type Judged = Pick<DataBackupView, 'state' | 'lastAt' | 'leftHostAt'>;
+type Judged = Pick<DataBackupView, 'state' | 'lastAt' | 'leftHostAt' | 'cause'>;
 
 /** The ends of the metrics' names. docs/reference/blueprints.md describes them. */
 const backupMetric =
-  /^service\.([^.]+)\..*?(last_backup_timestamp_seconds|backup_is_local|backup_is_held|off_site_timestamp_seconds|off_site_is_failing)$/;
+  /^service\.([^.]+)\..*?(last_backup_timestamp_seconds|backup_is_local|backup_is_held|off_site_timestamp_seconds|off_site_is_failing|off_site_lacks_room|off_site_data_is_lost)$/;
 
 /** What one node reports about one service. Times are in ms since the epoch; 0: there is no backup. */
-type Report = Partial<Record<'lastAt' | 'isLocal' | 'isHeld' | 'offSiteAt' | 'isFailing', number>>;
+type Report = Partial<
+  Record<'lastAt' | 'isLocal' | 'isHeld' | 'offSiteAt' | 'isFailing' | 'lacksRoom' | 'isLost', number>
+>;
 
 const fields: Readonly<Record<string, keyof Report>> = {
   last_backup_timestamp_seconds: 'lastAt',
@@ -39,6 +41,8 @@ const fields: Readonly<Record<string, keyof Report>> = {
   backup_is_held: 'isHeld',
   off_site_timestamp_seconds: 'offSiteAt',
   off_site_is_failing: 'isFailing',
+  off_site_lacks_room: 'lacksRoom',
+  off_site_data_is_lost: 'isLost',
 };
 
 /** The longest time for making a backup, ms. */
@@ -72,7 +76,8 @@ export function dataBackups(
       ];
     if (kindOf(blueprint) === 'application')
       return [{ service, data: 'directories', ...judgeOwn(params, reports, now) }];
-    return hasWritableVolumes(params)
+    const isCache = params['localData'] === 'cache' && offSiteEvery(params) === undefined;
+    return hasWritableVolumes(params) && !isCache
       ? [{ service, data: 'volumes', ...judgeOwn(params, reports, now) }]
       : [];
   });
@@ -130,18 +135,25 @@ function judgeOwn(params: Params, reports: readonly Report[], now: number): Judg
   if (everyMs === undefined) return { state: 'unmanaged', lastAt: null, leftHostAt: null };
   const times = reports.flatMap(({ offSiteAt }) => offSiteAt ?? []);
   const lastAt = times.length === 0 ? null : Math.min(...times) || null;
+  const { restore, isLocal } = isMapping(params['offSite']) ? params['offSite'] : {};
+  const leftHostAt = isLocal ? null : lastAt;
+  if (isPausing(restore)) return { state: 'paused', lastAt, leftHostAt };
+  if (reports.some(({ isLost }) => isLost))
+    return { state: 'failing', cause: 'data-lost', lastAt, leftHostAt };
+  if (reports.some(({ lacksRoom }) => lacksRoom))
+    return { state: 'failing', cause: 'no-room', lastAt, leftHostAt };
   const stateOf = (): Judged['state'] => {
-    if (isMapping(params['offSite']) && isPausing(params['offSite']['restore'])) return 'paused';
     if (reports.some(({ isFailing }) => isFailing)) return 'failing';
     if (lastAt !== null && isLate(lastAt, everyMs, now)) return 'late';
     if (times.length < reports.length) return 'unknown';
-    return lastAt === null ? 'none' : 'ok';
+    if (lastAt === null) return 'none';
+    return isLocal ? 'local' : 'ok';
   };
-  return { state: stateOf(), lastAt, leftHostAt: lastAt };
+  return { state: stateOf(), lastAt, leftHostAt };
 }
 
 function problemOf(
-  { service, state, lastAt, leftHostAt }: DataBackupView,
+  { service, state, cause, lastAt, leftHostAt }: DataBackupView,
   now: number,
 ): [NoticeCode, string] | undefined {
   switch (state) {
@@ -161,7 +173,15 @@ function problemOf(
         `The last backup of ${service} is ${lengthOfTime(now - (leftHostAt ?? lastAt ?? now))} old`,
       ];
     case 'failing':
-      return ['data-backup-failed', `The off-site backup of ${service} has failed`];
+      if (cause === 'data-lost')
+        return [
+          'data-backup-failed',
+          `The data of ${service} is gone from a node. Its backups are kept, and no new ones are made`,
+        ];
+      return [
+        'data-backup-failed',
+        `The backup of ${service} ${cause ? 'has no room on its host' : 'has failed'}`,
+      ];
     case 'paused':
       return [
         'backups-paused',

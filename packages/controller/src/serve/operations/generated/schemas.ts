@@ -560,7 +560,12 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
         type: 'string',
         enum: ['ok', 'late', 'none', 'unknown', 'unmanaged', 'local', 'paused', 'failing'],
         description:
-          "`late`: two backups were missed; `unknown`: no node reports its backups; `unmanaged`: it has no off-site backups; `local`: no backup has left its host; `paused`: a restore isn't confirmed; `failing`: the off-site backup fails.",
+          "`late`: two backups were missed; `unknown`: no node reports its backups; `unmanaged`: nothing backs it up; `local`: no backup has left its host; `paused`: a restore isn't confirmed; `failing`: the last backup has failed.",
+      },
+      cause: {
+        type: 'string',
+        enum: ['no-room', 'data-lost'],
+        description: 'Why it is `failing`. Absent: its log has the error.',
       },
       lastAt: {
         anyOf: [
