@@ -65,7 +65,7 @@ await t.test('backups without room say so, and the database keeps running', asyn
   await database.notice(/there is no room for a backup in/);
   t.equal((await host.exec(`find ${repository}/backup -name '*F' -type d`)).stdout, '');
   t.match(await database.command(primary, 'drill'), { code: 75, stdout: /^No room for a backup in/ });
-  await host.exec(`fallocate -l 20M ${repository}/filler`);
+  await host.exec(`cd ${repository}; cat /dev/zero > filler; truncate -s -2M filler`);
   for (const _ of [1, 2, 3])
     await sql(primary, "insert into orders values ('more')", 'select pg_switch_wal()');
   await t.resolves(until('no waiting WAL', isArchived));
