@@ -1,7 +1,10 @@
 import {
+  type BlueprintKind,
   type BlueprintSet,
   isMapping,
   isNodeBound,
+  kindOf,
+  kindOfService,
   type ManifestService,
   type NodePlace,
   type Params,
@@ -10,8 +13,18 @@ import {
   type Spec,
 } from '@shoal/common';
 
-const guarded = ({ offSite }: Params = {}): Params | undefined =>
-  isMapping(offSite) && offSite['isGuarded'] ? (offSite as Params) : undefined;
+const stores: readonly BlueprintKind[] = [
+  'sql-database',
+  'key-value-store',
+  'directory-server',
+  'shared-folders',
+];
+
+/** The parameter `offSite` of a service that checks for its data before it starts. */
+function guarded(kind: BlueprintKind, { offSite }: Params = {}): Params | undefined {
+  const settings = isMapping(offSite) ? (offSite as Params) : {};
+  return stores.includes(kind) || settings['isGuarded'] ? settings : undefined;
+}
 
 /**
  * The services that must not start empty on a host that enrolls: all with data if it replaces one of the `removed` nodes,
@@ -31,7 +44,8 @@ export function servicesWithData(
     );
   };
   return Object.entries(spec.services)
-    .filter(([, service]) => runsOn(service, node) && guarded(service.params))
+    .filter(([, service]) => runsOn(service, node))
+    .filter(([, { blueprint, params }]) => guarded(kindOf(blueprints.get(blueprint)), params))
     .filter(([, service]) => removed.includes(node.name) || isElsewhere(service))
     .map(([name]) => name);
 }
@@ -42,7 +56,7 @@ export function withInheritedData(
   inherits: readonly string[],
 ): readonly ManifestService[] {
   return services.map((service) => {
-    const offSite = inherits.includes(service.name) && guarded(service.params);
+    const offSite = inherits.includes(service.name) && guarded(kindOfService(service), service.params);
     return offSite
       ? { ...service, params: { ...service.params, offSite: { ...offSite, hadData: true } } }
       : service;
