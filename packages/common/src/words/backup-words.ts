@@ -59,5 +59,8 @@ export function dataRows({
       leftHostAt,
     })),
   ];
-  return rows.map((row) => ({ ...row, drill: drills.find(({ service }) => service === row.service) }));
+  return rows.map((row) => {
+    const drill = drills.find(({ service }) => service === row.service);
+    return { ...row, drill, state: drill?.verdict?.outcome === 'failed' ? 'failing' : row.state };
+  });
 }

@@ -6,13 +6,16 @@ const took = (seconds: number | null): string =>
     ? ''
     : ` in ${seconds < 600 ? `${Math.max(1, Math.round(seconds))} s` : lengthOfTime(seconds * 1000)}`;
 
+/** What a drill has found, besides a restored backup. */
+export function drillFindings({ outcome, text, applications }: DrillResultView): string[] {
+  if (outcome !== 'restored') return [`${outcome.replace('-', ' ')}: ${text}`];
+  return applications.map((one) => `${one.service} ${one.outcome === 'passed' ? '' : 'not tried: '}${one.text}`);
+}
+
 /** `restored in 94 s; shop served 12 requests` */
-export function drillWords({ outcome, text, seconds, applications }: DrillResultView): string {
-  if (outcome !== 'restored') return `${outcome.replace('-', ' ')}: ${text}`;
-  const others = applications.map((one) =>
-    one.outcome === 'passed' ? `${one.service} ${one.text}` : `${one.service} not tried: ${one.text}`,
-  );
-  return [`restored${took(seconds)}`, ...others].join('; ');
+export function drillWords(result: DrillResultView): string {
+  const restored = result.outcome === 'restored' ? [`restored${took(result.seconds)}`] : [];
+  return [...restored, ...drillFindings(result)].join('; ');
 }
 
 /** `restored 6 h ago, in 94 s`. `now`: ms since the epoch. */

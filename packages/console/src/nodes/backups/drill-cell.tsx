@@ -1,4 +1,4 @@
-import { type DataRow, drillSummary, drillWords } from '@shoal/common/words';
+import { type DataRow, drillFindings, drillSummary } from '@shoal/common/words';
 import type { JSX } from 'preact';
 import { call } from '../../data/api/operations.js';
 import { useRequest } from '../../data/lib/use-request.js';
@@ -8,12 +8,11 @@ import { ErrorNotice } from '../../ui/notice.js';
 /** When a backup was last restored, and what the last drill found. */
 export function DrillCell({ row: { lastAt, drill } }: { row: DataRow }): JSX.Element {
   if (lastAt === null && drill === undefined) return <>–</>;
-  const { last } = drill ?? {};
-  const hasDetails = last !== undefined && (last.outcome !== 'restored' || last.applications.length > 0);
+  const findings = drill?.last ? drillFindings(drill.last) : [];
   return (
     <>
       {drillSummary(drill, Date.now())}
-      {hasDetails && <p class="hint">Last drill: {drillWords(last)}</p>}
+      {findings.length > 0 && <p class="hint">{findings.join('; ')}</p>}
     </>
   );
 }

@@ -78,7 +78,7 @@ export class DataCopies {
       },
       release: async () => {
         for (const { service, node } of await Promise.all(started))
-          await this.run(service, copyActions.remove, node);
+          await this.run(service, copyActions.remove, node, { token });
         for (const service of services) this.#leased.delete(service);
       },
     };
