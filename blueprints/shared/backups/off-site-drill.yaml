@@ -5,8 +5,10 @@
     - -c
     - |
       {% if params.offSite.url -%}
-      exec systemd-run --quiet --scope -p CPUWeight=10 nice ionice -c3 /usr/local/sbin/off-site-{{ service.name }} drill
+      if [ $# = 0 ]; then set -- drill; else set -- restore-copy "$1"; fi
+      exec systemd-run --quiet --scope -p CPUWeight=10 nice ionice -c3 /usr/local/sbin/off-site-{{ service.name }} "$@"
       {%- else -%}
       echo "{{ service.name }} has no backups of its files"; exit 69
       {%- endif %}
+    - sh
   timeout: 24h
