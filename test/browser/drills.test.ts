@@ -16,7 +16,12 @@ test('the backups show their last drills, and a drill can be started', options, 
     ...{ outcome: 'restored', text: '', at: Date.now() - 6 * 3_600_000, backupAt: null, seconds: 94 },
     applications: [{ service: 'shop', outcome: 'passed', text: 'served 12 requests' }],
   };
-  const failed: DrillResultView = { ...restored, outcome: 'failed', text: 'The backup was cut off', applications: [] };
+  const failed: DrillResultView = {
+    ...restored,
+    outcome: 'failed',
+    text: 'The backup was cut off',
+    applications: [],
+  };
   const drills = [
     { service: null, state: 'idle', last: failed, verdict: failed },
     { service: 'db', state: 'idle', last: restored, verdict: restored },
@@ -24,7 +29,10 @@ test('the backups show their last drills, and a drill can be started', options, 
   let started = 0;
   const answers: Answers = {
     ...cluster,
-    'status.get': (input) => ({ ...(cluster['status.get'] as NonNullable<Answers['status.get']>)(input), drills }),
+    'status.get': (input) => ({
+      ...(cluster['status.get'] as NonNullable<Answers['status.get']>)(input),
+      drills,
+    }),
     'backup.list': () => ({ destination: '/var/backups/shoal', backups: [] }),
     'backup.drill': () => ({ drills: drills.slice(0, ++started) }),
   };
@@ -40,12 +48,27 @@ test('the backups show their last drills, and a drill can be started', options, 
 });
 
 test('a migration that broke the old release in its trial can be accepted', options, async (t) => {
-  const detail = 'the task migrate broke the old release in its trial on a copy of the data: GET / was answered with 500';
-  const failure = { service: 'shop', step: 'task.migrate', output: '', undone: true, ...coded('trial-broke-old', { detail }) };
+  const detail =
+    'the task migrate broke the old release in its trial on a copy of the data: GET / was answered with 500';
+  const failure = {
+    service: 'shop',
+    step: 'task.migrate',
+    output: '',
+    undone: true,
+    ...coded('trial-broke-old', { detail }),
+  };
   const times = { startedAt: Date.now() - 60_000, endedAt: Date.now() };
   let rollout: RolloutView = {
     ...{ revision: 12, from: 11, status: 'failed', strategy: 'one-by-one', batches: 1, ...times },
-    ...{ promoteAt: null, deadlineAt: null, undone: true, request: null, possible: ['retry'], notice: null, message: '' },
+    ...{
+      promoteAt: null,
+      deadlineAt: null,
+      undone: true,
+      request: null,
+      possible: ['retry'],
+      notice: null,
+      message: '',
+    },
     nodes: [{ node: 'web-1', status: 'failed', batch: 1, previous: 11, ...times, failure }],
   };
   const answers: Answers = {
@@ -60,6 +83,8 @@ test('a migration that broke the old release in its trial can be accepted', opti
   await button(page, /^Migrate anyway/).click();
   await checkLooks(t, page, 'migrate-anyway');
   await page.getByRole('dialog').getByRole('button', { name: 'Migrate anyway' }).click();
-  await button(page, /^Migrate anyway/).first().waitFor({ state: 'detached' });
+  await button(page, /^Migrate anyway/)
+    .first()
+    .waitFor({ state: 'detached' });
   t.equal(rollout.status, 'running');
 });

@@ -9,7 +9,9 @@ const took = (seconds: number | null): string =>
 /** What a drill has found, besides a restored backup. */
 export function drillFindings({ outcome, text, applications }: DrillResultView): string[] {
   if (outcome !== 'restored') return [`${outcome.replace('-', ' ')}: ${text}`];
-  return applications.map((one) => `${one.service} ${one.outcome === 'passed' ? '' : 'not tried: '}${one.text}`);
+  return applications.map(
+    (one) => `${one.service} ${one.outcome === 'passed' ? '' : 'not tried: '}${one.text}`,
+  );
 }
 
 /** `restored in 94 s; shop served 12 requests` */

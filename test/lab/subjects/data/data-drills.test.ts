@@ -25,7 +25,7 @@ const [web, data] = [lab.host('web'), lab.host('data')];
 const mailServer =
   "import signal, socket; s = socket.socket(socket.AF_UNIX); s.bind('/var/lib/mail.sock'); s.listen(); signal.pause()";
 await web.exec(['systemd-run', '--property=UMask=0', 'python3', '-c', mailServer]);
-const targets = [`${data.address}:5432`, `${web.address}:80`, '127.0.0.1:80', `${controller.address}:9897`];
+const targets = [`${data.address}:5432`, `${web.address}:80`, '127.0.0.1:80', `${controller.address}:9898`];
 await controller.exec('mkdir /root/notes');
 await controller.write(
   '/root/notes/notes.py',
@@ -180,7 +180,7 @@ t.test('a script can accept in advance that the old release breaks', async (t) =
 });
 
 t.test("a migration that needs the outside isn't tried, and runs", async (t) => {
-  const outside = { 'needs-outside': `${controller.address}:9897` };
+  const outside = { 'needs-outside': `${controller.address}:9898` };
   t.match(
     await deploy('alter table notes add e int', 'select e from notes', outside),
     /^0:.*wasn't tried.*outside/s,

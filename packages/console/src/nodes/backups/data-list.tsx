@@ -13,7 +13,11 @@ const columns: readonly Column<DataRow>[] = [
     heading: 'Owner',
     kind: 'name',
     cell: ({ service }) =>
-      service === null ? <span class="nowrap">Controller</span> : <Link to={`/services/${service}`}>{service}</Link>,
+      service === null ? (
+        <span class="nowrap">Controller</span>
+      ) : (
+        <Link to={`/services/${service}`}>{service}</Link>
+      ),
   },
   { heading: 'Data', cell: ({ data }) => data },
   { heading: 'Last backup', cell: ({ lastAt }) => <Time at={lastAt} none="–" /> },
