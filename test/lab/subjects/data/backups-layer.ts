@@ -3,7 +3,7 @@ import { ensurePreinstalledLayers, ensureRepositoryLayer } from '../../machine/r
 const packages = [
   ...['postgresql', 'etcd-server', 'python3-etcd', 'stunnel4', 'patroni', 'pgbackrest'],
   ...['slapd', 'ldap-utils', 'python3-ldap', 'redis-server', 'redis-sentinel', 'python3-redis', 'syncthing'],
-  ...['runc', 'podman', 'netavark', 'catatonit', 'restic', 'ca-certificates'],
+  ...['runc', 'podman', 'netavark', 'iptables', 'catatonit', 'restic', 'ca-certificates'],
 ];
 const units = ['etcd', 'patroni', 'slapd', 'redis-server', 'redis-sentinel'];
 
