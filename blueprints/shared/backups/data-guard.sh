@@ -45,7 +45,7 @@ lost() {
 
 refuse() {
   if $has_backups; then restore="To restore the newest backup, run \"shoal service set $service offSite.restore=newest\"."; else restore='It has no backups.'; fi
-  [ "$mode" != newest ] || restore='No backup on this host or in the bucket has that data.'
+  [ "$mode" != newest ] || restore='No backup has that data.'
   printf '%s\n' "$service doesn't start, because $1. $restore To start empty, run \"shoal service set $service offSite.restore=never\"" >&2
   exit 1
 }

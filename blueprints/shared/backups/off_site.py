@@ -38,6 +38,8 @@ RETRY_SECONDS = 300
 MODE = OFF_SITE["restore"]
 # The node whose repository a restore reads.
 SOURCE = OFF_SITE.get("restoreFrom") or NODE
+# When this changes, it looks for missing data again.
+REQUEST = {"mode": MODE, "url": OFF_SITE["url"], "source": SOURCE}
 # The folder in which all of `dataPaths` are. Its program can't empty it.
 DATA_ROOTS = [os.path.realpath(path) for path in SETTINGS["paths"][:1] if SETTINGS["folders"]]
 
@@ -104,7 +106,7 @@ def is_prepared() -> bool:
     if not known.get("isPrepared") or known.get("restoring"):
         return False
     return SETTINGS["holdsBackups"] or (
-        known.get("mode") == MODE and not (MODE == "newest" and guard("lost"))
+        known.get("request") == REQUEST and not (MODE == "newest" and guard("lost"))
     )
 
 
@@ -113,11 +115,30 @@ def must_look() -> bool:
     if MODE != "ask" or not known.get("isPrepared") or known.get("restoring"):
         return bool(MODE != "never")
     # The guard knows about this host, unless it was prepared by Shoal 0.4.0.
-    return "mode" not in known and not all(os.path.isdir(root) and os.listdir(root) for root in DATA_ROOTS)
+    return "request" not in known and not all(os.path.isdir(root) and os.listdir(root) for root in DATA_ROOTS)
+
+
+def refuse_stale_data() -> None:
+    """A service that returns to this host would start with the files that it once left here."""
+    known = state()
+    if MODE != "newest" or SOURCE == NODE or known.get("restoring") or known.get("request") == REQUEST:
+        return
+    # Directories of the host may be on storage that both nodes mount.
+    listed = SETTINGS["paths"][len(DATA_ROOTS) : -1] + [
+        one.get("hostPath", "/") for one in SETTINGS["volumes"]
+    ]
+    of_host = set(map(os.path.realpath, listed))
+    for path in paths():
+        if has_files(path) and path not in of_host:
+            raise Refused(
+                f"{SERVICE} can't restore the backup of {SOURCE}, because {path} has files on this node. "
+                "Move them away, or set offSite.restore to never to start with them"
+            )
 
 
 def prepare() -> None:
     """Before the service first starts on this host, and when `restore` changes."""
+    refuse_stale_data()
     try:
         found = snapshots(SOURCE) if must_look() else None
     except (Refused, TimeoutError) as error:
@@ -133,7 +154,10 @@ def prepare() -> None:
             )
         with locked():
             restore(missing)
-    remember(isPrepared=True, restoring=[], mode=MODE)
+    if state().get("request", REQUEST)["url"] != REQUEST["url"]:
+        # The last backup is in another place.
+        remember(copiedAt=0, triedAt=0, isFailing=False, lacksRoom=False)
+    remember(isPrepared=True, restoring=[], request=REQUEST, isLost=MODE == "ask" and bool(lost))
 
 
 def require_data() -> None:

@@ -56,7 +56,7 @@ def environment(node: str = NODE) -> dict[str, str]:
 
 def state() -> dict[str, Any]:
     """
-    isPrepared: this host has looked for earlier backups, last with `restore` set to mode;
+    isPrepared: this host has looked for earlier backups, last with this request;
     restoring: the paths of an unfinished restore; triedAt, isFailing, lacksRoom and prunedAt: of the job;
     isLost: the data is gone; copiedAt: the time of the data in the newest snapshot;
     covers: the place and the paths of that snapshot; provedId: the last snapshot that passed a drill.

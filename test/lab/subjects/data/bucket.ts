@@ -22,7 +22,7 @@ export async function startBucket(lab: Lab): Promise<Host> {
       -dir=. -volume.max=100 -volume.minFreeSpace=0 -s3 -s3.config=s3.json -s3.port.iceberg=0 \\
       -s3.port.https=8443 -s3.cert.file=cert.pem -s3.key.file=key.pem`);
   const certificate = await store.read('/srv/s3/cert.pem');
-  for (const host of lab.hosts) {
+  for (const host of lab.hosts.filter(({ running }) => running)) {
     await host.write('/usr/local/share/ca-certificates/store.crt', certificate);
     await host.exec('update-ca-certificates');
   }

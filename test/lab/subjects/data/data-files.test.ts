@@ -166,7 +166,7 @@ await t.test(
     );
     t.match(
       await deploy({ offSite: { restore: 'newest' } }),
-      /^[1-9].*No backup on this host or in the bucket/s,
+      /^[1-9].*No backup has that data/s,
     );
     t.match(await deploy({ offSite: { restore: 'never' } }), /^0: /);
     await upload();
@@ -221,6 +221,8 @@ await t.test('a move is refused until the spec says where the data comes from', 
   t.match(await deploy({ offSite: { restore: 'newest', restoreFrom: 'a' } }, ['b']), /^0: /);
   host = lab.host('b');
   t.equal((await photo()).body, 'a photo\n');
+  const back = await deploy({ offSite: { restore: 'newest', restoreFrom: 'b' } });
+  t.match(back, /^[1-9].*can't restore the backup of b, because \S+ has files on this node/s);
 });
 
 await t.test('a drill reports a cut file, and a killed one leaves no copy', async (t) => {

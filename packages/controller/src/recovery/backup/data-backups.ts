@@ -176,7 +176,7 @@ function problemOf(
       if (cause === 'data-lost')
         return [
           'data-backup-failed',
-          `The data of ${service} is gone from a node. Its backups are kept, and no new ones are made`,
+          `The data of ${service} is gone from a node. Mount its disk, or run "shoal service set ${service} offSite.restore=newest" to restore its backup. With "never", it starts empty`,
         ];
       return [
         'data-backup-failed',
