@@ -164,10 +164,7 @@ await t.test(
     await waitFor('a refusal', async () =>
       (await nodesText(cluster)).includes('it had data on another host'),
     );
-    t.match(
-      await deploy({ offSite: { restore: 'newest' } }),
-      /^[1-9].*No backup has that data/s,
-    );
+    t.match(await deploy({ offSite: { restore: 'newest' } }), /^[1-9].*No backup has that data/s);
     t.match(await deploy({ offSite: { restore: 'never' } }), /^0: /);
     await upload();
   },
