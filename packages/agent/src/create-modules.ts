@@ -8,6 +8,7 @@ import { LocalFirewall } from './cluster/standalone/local-firewall.js';
 import { Standalone } from './cluster/standalone/standalone.js';
 import type { Converger } from './converge/converger.js';
 import { createConverger } from './converge/create-converger.js';
+import { originalNamesIn } from './converge/model/renames.js';
 import { ReleaseRouter } from './converge/release/release-router.js';
 import { createFirewall } from './create-firewall.js';
 import { createNetwork } from './create-network.js';
@@ -95,6 +96,7 @@ export function createModules(deps: AgentDeps, hooks: AgentTestHooks): AgentModu
     advertise: address,
     logger,
     facts: () => gossipFacts(parts),
+    originalNames: () => originalNamesIn([converger.inForce().manifest, converger.lastOffered]),
     changed: () => {
       converger.factsChanged();
       hostNames.membersChanged();

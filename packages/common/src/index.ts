@@ -168,6 +168,7 @@ export { withImplied } from './model/compiler/implied.js';
 export { offSitePlace, withOffSite } from './model/compiler/off-site.js';
 export { placementOf } from './model/compiler/placement.js';
 export * from './model/compiler/proxies.js';
+export * from './model/compiler/rename-services.js';
 export { dataDirectory, withSharedData } from './model/compiler/shared-data.js';
 export * from './model/containers/container.js';
 export { containerMistakes, containerSettingsSchema } from './model/containers/container-schema.js';
@@ -195,6 +196,7 @@ export * from './model/manifest/manifest-head.js';
 export * from './model/manifest/needed-secrets.js';
 export * from './model/manifest/node-list.js';
 export * from './model/manifest/node-ranks.js';
+export * from './model/manifest/original-names.js';
 export * from './model/manifest/resolve-params.js';
 export * from './model/manifest/same-names.js';
 export { compileTasks, serviceVersion, taskOutputBytes, taskVerdict } from './model/manifest/tasks.js';
@@ -256,6 +258,7 @@ export * from './model/spec/gate-defaults.js';
 export * from './model/spec/intern-services.js';
 export * from './model/spec/key-settings.js';
 export * from './model/spec/log-policy.js';
+export * from './model/spec/original-names.js';
 export * from './model/spec/parse-spec.js';
 export * from './model/spec/placed-spec.js';
 export * from './model/spec/rename-nodes.js';
@@ -297,7 +300,14 @@ export * from './model/template/prefer-site.js';
 export * from './model/template/render-template.js';
 export * from './model/template/service-tags.js';
 export * from './model/template/serving.js';
-export { backendId, hasSurge, type SurgePorts, surgeTag, withSurges } from './model/template/surge.js';
+export {
+  backendId,
+  hasSurge,
+  type SurgePorts,
+  surgeEntryAs,
+  surgeTag,
+  withSurges,
+} from './model/template/surge.js';
 export * from './model/template/template-names.js';
 export * from './model/template/used-variables.js';
 export * from './wire/http/egress.js';

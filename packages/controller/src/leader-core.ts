@@ -249,7 +249,13 @@ export async function openCore(deps: CoreDeps, stops: ShutdownStack): Promise<Co
     now,
   });
   nodes.offers.gateWith((part, manifest, changed) => watcher.gate(part, manifest, changed));
-  const taskRuns = new TaskRuns(store);
+  const taskRuns = new TaskRuns(store, () =>
+    [
+      manifests.spec(rollouts.versions.wanted),
+      rollouts.versions.goodContent?.spec,
+      manifests.spec(rollouts.versions.latest),
+    ].flatMap((spec) => spec ?? []),
+  );
   await taskRuns.load();
   const turnSince = (name: string, service: string): number => {
     const rollout = rollouts.versions.rolloutOf(service) ?? rollouts.current.at(-1);
@@ -333,9 +339,9 @@ export async function openCore(deps: CoreDeps, stops: ShutdownStack): Promise<Co
     resolver,
   });
   const releases = new Releases({ ...deps, uploadCatalog, manifests, rollouts });
-  const history = new ReleaseHistory({ store, rollouts });
+  const history = new ReleaseHistory({ store, rollouts, manifests });
   const checker = new SpecChecker({
-    replacements: new Replacements({ nodes, manifests, history }),
+    replacements: new Replacements({ nodes, drains, manifests, history }),
     clusterName: cluster.name,
     manifests,
     revisions,

@@ -39,6 +39,7 @@ services.*.needs:
   examples: [[auth]]
 services.*.rollout: Overrides keys of the spec's `rollout` for changes of this service. In a change of several services, it applies only if all of them have the same.
 services.*.restartAfterUpdates: Overrides rollout.restartAfterUpdates for this service.
+services.*.originalName: The name that a renamed service had at first. With it, the service keeps its data, release, history and backups. It stays in the spec.
 services.*.startsEmpty:
   description: This new service replaces one with data, and is meant to start without that data. Only the revision that adds it needs this.
   default: false

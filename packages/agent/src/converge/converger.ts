@@ -99,6 +99,7 @@ export interface Converger {
     Partial<Pick<ConvergeState, 'pools' | 'ports' | 'isLost' | 'applied'>>;
   /** The highest revision that was offered since the agent started, even if it was rolled back. */
   readonly newestOffered?: Manifest | undefined;
+  readonly lastOffered?: Manifest | undefined;
   /** Whether the last offer had parts. */
   readonly isMixed?: boolean;
   /** The packages whose versions the manifest in force sets. Rejects if it can't be rendered. */

@@ -36,7 +36,9 @@ import { ImageCleanup } from './images/image-cleanup.js';
 import { PodmanActivity } from './images/podman-activity.js';
 import { cleanUp, reportRetry } from './loop/after-attempt.js';
 import { ConvergeLoop } from './loop/converge-loop.js';
+import { renameInForce } from './loop/rename-in-force.js';
 import { ServiceUpdates } from './loop/service-updates.js';
+import { originalNamesIn } from './model/renames.js';
 import type { ServiceInForce } from './model/state.js';
 import { isStopped } from './model/state.js';
 import { StateFile } from './model/state-file.js';
@@ -80,6 +82,8 @@ export function createConverger(options: ConvergerOptions): Converger {
     ...base,
     file: join(dataDir, 'calls.json'),
     directoryOf: proxyDirectory,
+    originalNameOf: (name) =>
+      originalNamesIn([host.state.current.manifest, ...loop.manifests]).get(name) ?? name,
     clusterCa: () => supply.ca,
     stopping: stop.stopping,
     changed: reportChanged,
@@ -144,6 +148,7 @@ export function createConverger(options: ConvergerOptions): Converger {
     updates,
     supply: supply.services,
     progress,
+    rename: (renames) => renameInForce(renames, { ...parts, observed }),
     cleanUp: (hasApplied) => cleanUp({ ...parts, images, loop }, hasApplied),
     reportRetry: (part, retry) => reportRetry({ ...parts, images, loop }, part, retry),
     retry: options.retry,
@@ -204,9 +209,11 @@ function watchedHost(
     const asked = url === '' ? undefined : await probeUrl(health);
     return asked?.healthy === false ? asked : { ...asked, ...(await units.probe(unit, timeoutMs)) };
   };
+  const nameOf = (original: string): string =>
+    state.current.services.find(({ process }) => process.service === original)?.name ?? original;
   const supervisor: Supervisor = createSupervisor({ ...options, redactor }, run, clock, paths.run, {
-    processChanged: (service) => watcher.processChanged(service),
-    processOutput: (service, line) => listener.processOutput(service, secrets.redactor.text(line)),
+    processChanged: (service) => watcher.processChanged(nameOf(service)),
+    processOutput: (service, line) => listener.processOutput(nameOf(service), secrets.redactor.text(line)),
   });
   const stopped = (service: string): boolean => isStopped(service, state.current);
   const revive = async (service: ServiceInForce, isRunning: boolean): Promise<void> => {

@@ -168,6 +168,10 @@ export class HostConverger implements Converger {
     loop.offer({ manifest, hash: acceptedHash, attempt, parts, ...judged });
   }
 
+  get lastOffered(): Manifest | undefined {
+    return this.#deps.loop.lastOffer?.manifest;
+  }
+
   supply(supply: CredentialBundle): void {
     this.#deps.supply.accept(supply);
   }

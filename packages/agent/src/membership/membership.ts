@@ -17,6 +17,7 @@ import { Gossip, GossipError, type GossipOptions, type GossipStats } from '@shoa
 import { ClaimListener } from './claim-listener.js';
 import { ClusterSearch, isAlone } from './cluster-search.js';
 import { PoolKeeper, type PoolOptions } from './pool-keeper.js';
+import { underOriginalNames } from './renamed-tags.js';
 import { type LeaveTags, type NodeFacts, nodeTags, portsDigestTag } from './tags.js';
 
 /** What membership needs. */
@@ -221,7 +222,7 @@ export class Membership {
   }
 
   #ownTags(leaveTags?: LeaveTags): MemberView['tags'] {
-    const facts = this.#options.facts();
+    const facts = underOriginalNames(this.#options.facts(), this.#options.originalNames?.() ?? new Map());
     const tags = nodeTags({ ...facts, leaveTags });
     if (allServicesTag in tags) this.pool.serviceNames.add(facts.services.map(({ name }) => name));
     if (portsDigestTag in tags) this.pool.serviceNames.add(portEntries(facts.ports ?? new Map()));

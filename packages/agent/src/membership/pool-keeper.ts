@@ -8,6 +8,7 @@ import { NodeListKeeper } from './node-list-keeper.js';
 import { type BackendPorts, OfflineBackends } from './offline-backends.js';
 import { nodesToPoll, withAnswers } from './polled-members.js';
 import { isRejoining, offlineNodes, type PoolInput, type PoolMember, poolNodes } from './pool.js';
+import { type OriginalNames, withPresentNames } from './renamed-tags.js';
 import { ServiceNames } from './service-names.js';
 
 /** Changes within this time are saved together, milliseconds. */
@@ -19,6 +20,8 @@ export interface PoolOptions {
   readonly logger: Logger;
   /** The nodes that templates see changed, or their tags. */
   changed(): void;
+  /** Default: no service was renamed. */
+  originalNames?(): OriginalNames;
   /** The controller's list changed. */
   listChanged?(): void;
 }
@@ -147,7 +150,21 @@ export class PoolKeeper {
   }
 
   #poolQuestion(): PoolInput {
-    return withAnswers(this.#gossipQuestion(), stillEnrolled(this.poller.answers, this.nodeList.nodes));
+    const question = withAnswers(
+      this.#gossipQuestion(),
+      stillEnrolled(this.poller.answers, this.nodeList.nodes),
+    );
+    const originals = this.#options.originalNames?.();
+    if (!originals?.size) return question;
+    const named = (member: MemberView): MemberView => withPresentNames(member, originals);
+    const { self, members, known, frozen } = question;
+    return {
+      ...question,
+      self: named(self),
+      members: members?.map(named),
+      known: known.map(named),
+      frozen: frozen?.map(named),
+    };
   }
 
   #gossipQuestion(): PoolInput {

@@ -62,6 +62,8 @@ export class LogCollector {
   readonly #tails = new Map<string, Tail>();
   readonly #outputs = new Map<string, (line: string) => void>();
   readonly #work = new SerialQueue();
+  /** A renamed service's logs are read on from the same positions. */
+  readonly #originalNames = new Map<string, string>();
   /** By service. Those of removed services stay for their last lines. */
   readonly #sampling = new Map<string, SamplingRule | undefined>();
 
@@ -100,7 +102,8 @@ export class LogCollector {
   async #reconcile(services: readonly ObservedService[]): Promise<void> {
     this.#traffic?.follow(services);
     const wanted = new Map<string, { service: string; source: LogSource }>();
-    for (const { service, logs, logPolicy } of services) {
+    for (const { service, originalName = service, logs, logPolicy } of services) {
+      this.#originalNames.set(service, originalName);
       this.#sampling.set(service, logPolicy?.sample && samplingRule(logPolicy.sample));
       for (const source of logs) wanted.set(JSON.stringify([service, source]), { service, source });
     }
@@ -141,10 +144,11 @@ export class LogCollector {
   }
 
   #reader(service: string, source: LogSource, sink: LineSink): Tail {
-    const key = keyOf(service, source);
+    const key = keyOf(this.#originalNames.get(service) ?? service, source);
     const logger = this.#logger;
     if (source.file === undefined) {
-      const container = source.container && containerSelection(service, source.container);
+      const container =
+        source.container && containerSelection(this.#originalNames.get(service) ?? service, source.container);
       return new JournalTail({ unit: source.unit ?? service, container, key, sink, logger });
     }
     const isAwaited = () =>
@@ -182,7 +186,7 @@ export class LogCollector {
   }
 
   #countingTail(service: string, source: LogSource): Tail {
-    const key = keyOf(service, source);
+    const key = keyOf(this.#originalNames.get(service) ?? service, source);
     const sampler = new LineSampler(source, () => this.#sampling.get(service));
     return new CountingTail({
       sink: this.#sink(service, source, sampler),

@@ -2,6 +2,7 @@ import type { SupervisorKind } from '../host/config.js';
 
 /** How to run a service's process here, with rendered templates. */
 export interface ProcessSpec {
+  /** Its original name, so that a rename leaves the process alone. */
   readonly service: string;
   /** Working directory of the process. */
   readonly directory: string;

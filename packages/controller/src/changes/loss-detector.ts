@@ -19,6 +19,7 @@ import type { Nodes } from '../fleet/nodes/nodes.js';
 import { entryOf } from '../fleet/nodes/service-targets.js';
 import type { Rollouts } from '../fleet/rollout/rollouts.js';
 import { asWritten, type Manifests, type RevisionContent } from '../records/manifests/manifests.js';
+import { namedAsIn } from '../records/manifests/renamed-content.js';
 import type { RevisionRecord, Revisions } from '../records/manifests/revisions.js';
 import type { SpecWithBlueprints } from './blueprint-changes.js';
 
@@ -88,14 +89,12 @@ export class LossDetector {
     return wanted === 0 ? [] : portChanges.losses(await manifests.content(wanted), next);
   }
 
-  async #specOf(revision: number | undefined): Promise<Spec | undefined> {
-    return revision ? (await this.#deps.manifests.content(revision)).spec : undefined;
-  }
-
   async #removals({ spec: next, blueprints }: SpecWithBlueprints): Promise<Loss[]> {
-    const { rollouts, nodes } = this.#deps;
+    const { rollouts, nodes, manifests } = this.#deps;
     const { goodContent, latest: newest } = rollouts.versions;
-    const [active, latest] = [goodContent?.spec, await this.#specOf(newest)];
+    const [active, latest] = [goodContent, newest ? await manifests.content(newest) : undefined].map(
+      (content) => content && namedAsIn(content, next).spec,
+    );
     const places = nodes.places();
     return Object.keys({ ...active?.services, ...latest?.services }).flatMap((name): Loss[] => {
       const [service, had, pending] = [next, active, latest].map((spec) => entryOf(spec?.services, name));

@@ -57,6 +57,7 @@ import type { Rollouts } from '../fleet/rollout/rollouts.js';
 import { faultNotices } from '../records/blueprints/known-faults.js';
 import type { CertificateStore } from '../records/certificates/certificate-store.js';
 import { asWritten, type Manifests, type RevisionContent } from '../records/manifests/manifests.js';
+import { namedAsIn } from '../records/manifests/renamed-content.js';
 import type { Revisions } from '../records/manifests/revisions.js';
 import type { Vault } from '../records/vault/vault.js';
 import { type OpenedAttachments, withAttached } from './attachments.js';
@@ -168,7 +169,8 @@ export class SpecChecker {
       const problem = { message, path: '/cluster', position: document.positionOf(['cluster']) };
       throw new ShoalError('spec-other-cluster', formatProblem(problem), { problems: [problem] });
     }
-    const running = await this.#running();
+    const unrenamed = await this.#running();
+    const running = unrenamed.map((content) => namedAsIn(content, spec));
     checkNewJson(
       spec,
       running.map((content) => content.spec),
@@ -183,7 +185,7 @@ export class SpecChecker {
     }
     const replaced = await this.#deps.replacements.check(
       { spec, blueprints },
-      running,
+      unrenamed,
       document,
       request.scope,
     );
@@ -290,8 +292,9 @@ export class SpecChecker {
     const selected = await withEdits(sent, request.edits);
     const written = specOf(selected);
     const { subset, updates = [] } = request;
+    const base = namedAsIn(subset?.base ?? (await this.#wanted()), written);
     const { blueprints, edits } = chooseBlueprints(withInheritedDefaults(selected.value as Spec).services, {
-      base: subset?.base ?? (await this.#wanted()),
+      base,
       newest: withAttached(await this.#deps.blueprints(), attached),
       ...{ subset, isScoped: request.scope !== undefined, updates, isKept: this.#deps.isKept },
     });
@@ -425,7 +428,7 @@ export class SpecChecker {
   ): Promise<void> {
     const { rollouts, nodes } = this.#deps;
     const { goodContent } = rollouts.versions;
-    if (goodContent) checkImmutable(wanted, goodContent, nodes.places(), document);
+    if (goodContent) checkImmutable(wanted, namedAsIn(goodContent, wanted.spec), nodes.places(), document);
   }
 
   /** Features used by the running or the newest revision stay allowed. */

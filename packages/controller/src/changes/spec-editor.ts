@@ -3,19 +3,25 @@ import {
   inlineYaml,
   listed,
   maxYamlDepth,
+  meantOrKnown,
   type OperationInput,
+  originalNameOf,
   ShoalError,
   type Spec,
+  type SpecContent,
   setInSpecYaml,
   withInheritedDefaults,
 } from '@shoal/common';
 import type { Actor } from '../base/callers/actor.js';
 import type { Rollouts } from '../fleet/rollout/rollouts.js';
+import { asWritten, type Manifests } from '../records/manifests/manifests.js';
 import type { Revisions } from '../records/manifests/revisions.js';
 import { unifiedDiff } from '../records/manifests/unified-diff.js';
 import type { Commits } from './commits.js';
 import { mergeEdit } from './edits/merge-edit.js';
+import { renamedText } from './edits/renamed-text.js';
 import type { Scopes } from './scopes/scopes.js';
+import { noContent } from './scopes/spec-effect.js';
 import { checkSpecSize, type SpecChecker } from './spec-checker.js';
 
 /**
@@ -24,13 +30,14 @@ import { checkSpecSize, type SpecChecker } from './spec-checker.js';
  * `failed_precondition` if anchors are in the way
  */
 export async function editSpec(
-  { edits, basedOn, editOf, check, newSecrets }: OperationInput<'spec.edit'>,
+  { edits, rename, basedOn, editOf, check, newSecrets }: OperationInput<'spec.edit'>,
   actor: Actor,
   parts: {
     readonly checker: Pick<SpecChecker, 'clusterName' | 'withPresentNames' | 'preview'>;
     readonly scopes: Pick<Scopes, 'hiddenNames'>;
     readonly commits: Pick<Commits, 'checkBase'>;
     readonly revisions: Pick<Revisions, 'record'>;
+    readonly manifests: Pick<Manifests, 'content'>;
     readonly rollouts: Pick<Rollouts, 'versions'>;
   },
 ): Promise<EditedSpec> {
@@ -47,7 +54,8 @@ export async function editSpec(
     base === 0
       ? `cluster: ${inlineYaml(checker.clusterName)}\nservices: {}\n`
       : await checker.withPresentNames((await revisions.record(base)).spec, base);
-  const edited = await setInSpecYaml(before, edits);
+  const content = base === 0 || !rename ? noContent : asWritten(await parts.manifests.content(base));
+  const edited = await setInSpecYaml(rename ? await withRename(before, content, rename) : before, edits);
   if (edited === undefined) {
     const paths = listed(
       edits.map(({ path }) => path.join('.')),
@@ -88,6 +96,30 @@ export async function editSpec(
         ? []
         : [`Revision ${latest} didn't succeed, so this change is based on revision ${wanted}`],
   };
+}
+
+/** @throws ShoalError `service-unknown`, `service-exists`, `spec-edit-invalid`, `service-rename-blocked` */
+async function withRename(
+  text: string,
+  content: SpecContent,
+  { from, to }: Record<'from' | 'to', string>,
+): Promise<string> {
+  const names = Object.keys(content.spec.services);
+  if (!names.includes(from))
+    throw new ShoalError('service-unknown', `There is no service "${from}"${meantOrKnown(from, names)}`);
+  if (names.includes(to))
+    throw new ShoalError('service-exists', `Service ${to} already exists`, { hint: 'Choose another name.' });
+  if (!/^[a-z][a-z0-9-]*$/.test(to))
+    throw new ShoalError(
+      'spec-edit-invalid',
+      `Expected a name of a-z, 0-9 and '-' that starts with a letter, found "${to}"`,
+    );
+  const renamed = await renamedText({ spec: text, file: 'cluster.yaml' }, content, new Map([[from, to]]));
+  if (!renamed.isRewritten) return renamed.text;
+  throw new ShoalError('service-rename-blocked', `YAML anchors or merge keys prevent renaming ${from}`, {
+    hint: ({ apply }) =>
+      `Rename it in the text of the spec, give it "originalName: ${originalNameOf(content.spec, from)}", and ${apply} it.`,
+  });
 }
 
 function isDeeper(value: unknown, levels: number): boolean {

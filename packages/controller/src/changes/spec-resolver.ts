@@ -22,6 +22,7 @@ import type { Actor } from '../base/callers/actor.js';
 import type { Nodes } from '../fleet/nodes/nodes.js';
 import type { Rollouts } from '../fleet/rollout/rollouts.js';
 import { asWritten, type Manifests, type RevisionContent } from '../records/manifests/manifests.js';
+import { namedAsIn } from '../records/manifests/renamed-content.js';
 import type { Disclose } from '../records/vault/disclosure.js';
 import type { StoredValue } from '../records/vault/vault.js';
 import {
@@ -150,7 +151,7 @@ export class SpecResolver {
     const { imagePins, nodes, disclose } = this.#deps;
     const { spec, blueprints, secrets } = wanted.content;
     if (!hasContainers(spec, blueprints)) return { warnings: [] };
-    const previous = await this.#currentImages();
+    const previous = await this.#currentImages(spec);
     const disclosure = await disclose(author, unstored);
     const { images, warnings } = await imagePins.pin(
       {
@@ -220,7 +221,7 @@ export class SpecResolver {
     wanted: Pick<UnresolvedSpec, 'content' | 'scope'>,
   ): Promise<RevisionImages> {
     if (wanted.scope === undefined) return images;
-    const previous = await this.#currentImages();
+    const previous = await this.#currentImages(wanted.content.spec);
     const foreign = this.foreign(wanted.content, wanted.scope);
     const kept = Object.entries(images).map(([service, pins]) => {
       const old = foreign.has(service) && Object.hasOwn(previous, service) ? previous[service] : undefined;
@@ -237,7 +238,7 @@ export class SpecResolver {
     const { rollouts, nodes } = this.#deps;
     const { goodContent } = rollouts.versions;
     if (goodContent === undefined) return undefined;
-    const dormant = dormantServices(goodContent, spec, nodes.places());
+    const dormant = dormantServices(namedAsIn(goodContent, spec), spec, nodes.places());
     return Object.keys(dormant).length === 0 ? undefined : dormant;
   }
 
@@ -255,10 +256,10 @@ export class SpecResolver {
   }
 
   /** Those of the running revision, or of the one that is being rolled out. */
-  async #currentImages(): Promise<RevisionImages> {
+  async #currentImages(spec: Spec): Promise<RevisionImages> {
     const { rollouts, manifests } = this.#deps;
     const revision = rollouts.versions.wanted;
-    return (revision === 0 ? undefined : (await manifests.content(revision)).images) ?? {};
+    return (revision === 0 ? undefined : namedAsIn(await manifests.content(revision), spec).images) ?? {};
   }
 
   /** Services that may run somewhere outside the scope. */

@@ -155,7 +155,7 @@ async function recallWritten({ host, redactor }: AttemptContext, rendering: Host
   const before = host.state.current;
   if (before.written !== undefined || before.manifest === null) return;
   const services = (await rendering.render(before.manifest).catch(() => undefined))?.services ?? [];
-  for (const { name, steps } of services) await recordClaims(name, steps, host);
+  for (const { process, steps } of services) await recordClaims(process.service, steps, host);
   const paths = withoutDigests(withWritten({}, services, redactor()));
   const same = services.filter((service) => isInForce(service, before));
   await host.state.update(({ written }) => ({ written: written ?? withWritten(paths, same, redactor()) }));

@@ -1,4 +1,4 @@
-import type { Manifest } from '@shoal/common';
+import { type Manifest, originalNameIn } from '@shoal/common';
 import type { ObservedService } from '../../observe/model/observed-service.js';
 import type { ConvergeListener } from '../context/listener.js';
 import type { RenderedService } from '../model/rendered.js';
@@ -20,9 +20,17 @@ export function observedServices({ services, manifest }: ConvergeState): readonl
 function fromManifest(
   service: string,
   manifest: Manifest | null,
-): Pick<ObservedService, 'logPolicy' | 'isSandboxed'> {
-  const logPolicy = manifest?.services.find(({ name }) => name === service)?.logPolicy;
-  return { ...(logPolicy && { logPolicy }), ...(isSandboxed(service, manifest) && { isSandboxed: true }) };
+): Pick<ObservedService, 'logPolicy' | 'isSandboxed' | 'originalName'> {
+  const entry = manifest?.services.find(({ name }) => name === service) ?? {
+    name: service,
+    logPolicy: undefined,
+  };
+  const [{ logPolicy }, originalName] = [entry, originalNameIn(entry)];
+  return {
+    ...(originalName !== service && { originalName }),
+    ...(logPolicy && { logPolicy }),
+    ...(isSandboxed(service, manifest) && { isSandboxed: true }),
+  };
 }
 
 /**

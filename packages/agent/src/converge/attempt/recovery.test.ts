@@ -254,6 +254,7 @@ t.test('what goes wrong beside the steps leaves nobody waiting', async (t) => {
     go = resolve;
   });
   const loop = new ConvergeLoop({
+    rename: async () => {},
     host: {
       state: new StateFile(join(t.testdir(), 'state.json')),
       paths: convergePaths(t.testdir()),

@@ -212,7 +212,7 @@ export class ServiceChange {
     const { isRelease } = rules;
     const { name } = this.#service;
     throwIfStopped(signals);
-    await recordClaims(name, [step], host);
+    await recordClaims(this.#service.process.service, [step], host);
     const { holds, difference } = await checkStep(step, this.#context(step));
     const isForReleases = step.type === 'wait' || (step.type === 'exec' && step.check === undefined);
     if (holds || (isForReleases && !isRelease) || (await this.#leavesDown(step))) {

@@ -21,7 +21,7 @@ export function stepContext(service: RenderedService, step: string, attempt: Ste
     packages: attempt.host.packages,
     ahead: paths.ahead,
     images: imagesOf(service.name, paths.images, attempt.host),
-    guard: paths.guard(service.name),
+    guard: paths.guard(service.process.service),
     directory: attempt.journal.directory,
     applied: state.current.applied[service.name],
     asked: pendingCommand(service.name, state.current, attempt.journal.begin),

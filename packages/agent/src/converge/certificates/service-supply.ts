@@ -7,6 +7,7 @@ import {
   keySetNeeds,
   type ManifestService,
   messageOf,
+  originalNameIn,
   peerNameOf,
   usesCrl,
 } from '@shoal/common';
@@ -61,8 +62,8 @@ export class ServiceSupply {
     const answers = hasChallenges && answersChallenges(service);
     if (service.certificates === undefined && service.signingKeys === undefined && !answers) return undefined;
     const ca = keeper.ca || (borrowed?.ca ?? '');
-    const peerName =
-      service.peers && keeper.requiresIdentity(service.name) ? peerNameOf(service.name) : undefined;
+    const identity = originalNameIn(service);
+    const peerName = service.peers && keeper.requiresIdentity(identity) ? peerNameOf(identity) : undefined;
     const newest: CredentialSelection = {
       certificates: [...(await this.#newest(service, borrowed)), ...this.#newestKeySets(service, borrowed)],
       ca,
@@ -171,7 +172,9 @@ export class ServiceSupply {
     const { keeper, issuer } = this.#options;
     const found: VersionedCredential[] = [];
     for (const name of new Set(service.certificates?.map((reference) => reference.name))) {
-      const slot = service.peers ? keeper.slotFor(service.name, name, this.#used(service.name, name)) : name;
+      const slot = service.peers
+        ? keeper.slotFor(originalNameIn(service), name, this.#used(service.name, name))
+        : name;
       const look = () =>
         keeper.newest(slot) ??
         borrowed?.certificates.find((held) => held.name === name) ??

@@ -22,7 +22,9 @@ export function supplyReport(parts: ServiceSupplyOptions): SupplyReport | null {
     ? answered(services, manifest)
     : '';
   if (byName.size === 0 && challenges === '') return null;
-  const withoutIdentity = services.filter((one) => lacksIdentity(one, parts)).map(({ name }) => name);
+  const withoutIdentity = services
+    .filter((one) => lacksIdentity(one, parts))
+    .map(({ process }) => process.service);
   return {
     certificates: [...byName.values()],
     challenges,
@@ -55,12 +57,13 @@ function pendingTrust(
 function inUse(
   used: Candidate,
   trust: Candidate | undefined,
-  { keeper, issuer, selector }: ServiceSupplyOptions,
+  { host, keeper, issuer, selector }: ServiceSupplyOptions,
 ): CertificateInUse | undefined {
   const { service, name, id } = used;
   const held = keeper.find(name, id);
   if (held === undefined || isKeySet(held)) return undefined;
-  const slot = keeper.slotFor(service, name, held);
+  const owner = host.state.current.services.find((one) => one.name === service)?.process.service;
+  const slot = keeper.slotFor(owner ?? service, name, held);
   const newest = keeper.newest(slot) ?? held;
   const state = {
     name,

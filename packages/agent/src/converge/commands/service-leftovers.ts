@@ -1,6 +1,6 @@
 import { readdir, readFile, realpath } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
-import { containerName, type LeftoverView, listed, ShoalError } from '@shoal/common';
+import { containerName, type LeftoverView, listed, originalNameIn, ShoalError } from '@shoal/common';
 import { failureOf } from '../../host/command.js';
 import { isWithin } from '../../host/is-within.js';
 import { readMounts } from '../../host/mounts.js';
@@ -26,7 +26,7 @@ export interface ServiceLeftoversOptions {
 /** Time limits for measuring all, and for deleting one, ms. */
 const [measureMs, deleteMs] = [15_000, 600_000];
 
-/** Lists and deletes what removed services left on this host. Both throw ShoalError and StepError. */
+/** Lists and deletes what removed services left on this host, by their original names. Both throw ShoalError and StepError. */
 export class ServiceLeftovers {
   readonly #options: ServiceLeftoversOptions;
 
@@ -84,7 +84,9 @@ export class ServiceLeftovers {
     const { manifest, claims: all = {} } = host.state.current;
     if (!/^[a-z][a-z0-9-]*$/.test(service)) throw refusal(`"${service}" isn't the name of a service`);
     if (
-      [manifest, loop.lastOffer?.manifest].some((one) => one?.services.some(({ name }) => name === service))
+      [manifest, loop.lastOffer?.manifest].some((one) =>
+        one?.services.some((entry) => originalNameIn(entry) === service),
+      )
     )
       throw refusal(`the node still has ${service}; its removal hasn't been applied there`);
     const claims = Object.fromEntries(Object.entries(all).filter(([name]) => name !== service));

@@ -6,6 +6,7 @@ import type { DryRunCredentials } from '../certificates/service-supply.js';
 import { withoutSupplied } from '../certificates/supplied.js';
 import type { AgentStop } from '../context/agent-stop.js';
 import type { HostAccess } from '../context/host-access.js';
+import { renamedManifest, renamesIn } from '../model/renames.js';
 import type { RenderedService } from '../model/rendered.js';
 import { StepFailed } from '../model/step-failed.js';
 import type { HostRendering, Rendering } from '../render/host-rendering.js';
@@ -37,9 +38,22 @@ export class ManifestCheck {
     values: readonly SecretValue[],
     certificates: CredentialBundle = noSupply,
   ): Promise<readonly StepDifference[]> {
-    return this.#borrowing(values, certificates, async (borrowed) =>
-      redactTexts(await this.#check(manifest, values, borrowed), this.#options.secrets.redactor),
-    );
+    const { host, secrets } = this.#options;
+    return this.#borrowing(values, certificates, async (borrowed) => {
+      // The state still has a renamed service under its old name.
+      const inForce = host.state.current.manifest;
+      const found = await this.#check(
+        renamedManifest(manifest, renamesIn(manifest, inForce)),
+        values,
+        borrowed,
+      );
+      const renames = renamesIn(inForce, manifest);
+      const named = found.map((one) => ({
+        ...one,
+        service: renames.get(one.service ?? '') ?? one.service ?? '',
+      }));
+      return redactTexts(named, secrets.redactor);
+    });
   }
 
   /** The manifest's services; none if they can't be rendered. The certificates' files are gone afterwards. */

@@ -1,4 +1,4 @@
-import type { BackoffLimits, Logger, Manifest } from '@shoal/common';
+import type { BackoffLimits, Logger, Manifest, Renames } from '@shoal/common';
 import type { Attempts } from '../attempt/attempts.js';
 import { unexpectedFailure } from '../attempt/conclude.js';
 import type { Journal } from '../attempt/journal.js';
@@ -11,6 +11,7 @@ import { returnsToRunning } from '../context/signals.js';
 import type { Encryption } from '../model/encryption.js';
 import type { Outcome } from '../model/outcome.js';
 import { differences, namesIn, type Part, type Request, union } from '../model/part.js';
+import { renamesIn } from '../model/renames.js';
 import type { ConvergeState } from '../model/state.js';
 import type { Workers } from '../workers/workers.js';
 import { PartOrder } from './part-order.js';
@@ -30,6 +31,8 @@ export interface LoopOptions {
   readonly workers: Pick<Workers, 'of' | 'idle'>;
   readonly updates: Pick<ServiceUpdates, 'complete' | 'replaceExpired'>;
   readonly supply: Pick<ServiceSupply, 'withExpired'>;
+  /** See `renameInForce`. */
+  readonly rename: (renames: Renames) => Promise<void>;
   /** Called while no part is applied. `hasApplied`: one has succeeded since the last call. */
   readonly cleanUp: (hasApplied: boolean) => Promise<void>;
   readonly reportRetry: (part: Request, retry: ScheduledRetry) => void;
@@ -220,6 +223,7 @@ export class ConvergeLoop {
     }
     if (rivals.some(({ isRunning }) => isRunning)) return;
     for (const lane of rivals) this.#remove(lane);
+    if (this.#renamesFirst(part)) return;
     const effect = effectOf(part, state);
     if (typeof effect === 'object') {
       this.#runJob(() => this.#note(part));
@@ -231,6 +235,20 @@ export class ConvergeLoop {
     const { services: _, ...request } = part;
     const lane = this.#addLane(request, changes);
     this.#runLane(lane, () => this.#attempt(lane));
+  }
+
+  /** Whether the part has to wait until its services have their new names. That begins once no attempt has them. */
+  #renamesFirst({ manifest, services }: Part): boolean {
+    const { manifest: inForce, running } = this.#options.host.state.current;
+    const renames = [...renamesIn(running && inForce, manifest)].filter((names) =>
+      names.some((name) => services.includes(name)),
+    );
+    if (renames.length === 0) return false;
+    const isBusy = [...this.#lanes].some(({ changes }) =>
+      renames.flat().some((name) => changes.includes(name)),
+    );
+    if (!isBusy) this.#runJob(() => this.#options.rename(new Map(renames)));
+    return true;
   }
 
   /** A part only waits for lanes and for earlier parts, so two never wait for each other. */

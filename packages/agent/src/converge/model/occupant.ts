@@ -37,6 +37,7 @@ export function occupantOf(
   );
   return {
     name: service.name,
+    ...(process.service !== service.name && { originalName: process.service }),
     ports: withImpliedPorts(kind, ports),
     users: [...new Set(steps.flatMap((step) => usersIn(step, isProxy)))],
     units: [...new Set([process.unit ?? [], units].flat())],

@@ -393,6 +393,8 @@ export interface SuppliedVersions {
 /** What a host's firewall must know about one of its services. */
 export interface Occupant {
   readonly name: string;
+  /** Its container is named after this. Absent: it wasn't renamed. */
+  readonly originalName?: string;
   readonly ports: readonly ListeningPort[];
   /** The addresses of its local proxies. */
   readonly proxies: readonly string[];

@@ -209,7 +209,7 @@ export interface ConvergeState {
   readonly images?: readonly KeptImage[];
   /** Absent in files of earlier versions. */
   readonly written?: WrittenFiles;
-  /** By service, including removed ones. Absent: none. */
+  /** By the original names of services, including removed ones. Absent: none. */
   readonly claims?: Readonly<Record<string, readonly Claim[]>>;
   /** Of the services that changed when the manifest in force was applied. Absent in files of earlier versions. */
   readonly evidence?: readonly ServiceEvidence__Output[];

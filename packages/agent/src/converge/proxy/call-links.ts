@@ -1,25 +1,34 @@
-import { type ManifestCall, type ManifestService, parseAddress, proxyPort } from '@shoal/common';
+import {
+  type ManifestCall,
+  type ManifestService,
+  originalNameIn,
+  parseAddress,
+  proxyPort,
+} from '@shoal/common';
 import type { CallLink } from '../model/rendered.js';
 import { addressIn, localProxies, proxyUnitPrefix } from './local-proxy.js';
 
-/** The name of the unit of a caller's proxy, without its type. No service's name has a dot. */
+type Caller = Pick<ManifestService, 'name' | 'originalNames'>;
+
+/** The unit of a caller's proxy, by its original name, without its type. No service's name has a dot. */
 export const callsUnit = (caller: string): string => `${proxyUnitPrefix}${caller}.calls`;
 
 /** `host:port`, where that proxy shows its statistics. */
 export const callsStatus = (caller: string): string =>
   `${addressIn(127, `${callsUnit(caller)} status`)}:${proxyPort}`;
 
-/** Its address only depends on names, so it is the same on all nodes and survives a change of the service's port. */
-export function linkOf(caller: string, call: ManifestCall): CallLink {
+/** Its address only depends on original names, so it is the same on all nodes and survives a change of the service's port. */
+export function linkOf(caller: Caller, call: ManifestCall): CallLink {
   const { path, hostOnly, isPortSet, bridged, ...options } = call;
-  const name = isPortSet ? `${call.service}:${call.port}` : call.service;
-  const host = addressIn(bridged ? 247 : 127, `${callsUnit(caller)} ${name}`);
+  const suffix = isPortSet ? `:${call.port}` : '';
+  const [name, original] = [call.service + suffix, originalNameIn(caller, call.service) + suffix];
+  const host = addressIn(bridged ? 247 : 127, `${callsUnit(originalNameIn(caller))} ${original}`);
   return { ...options, name, host, ...(bridged && { bridged }) };
 }
 
 /** The links of a caller, once each. */
-export function callLinks({ name, calls = [] }: Pick<ManifestService, 'name' | 'calls'>): CallLink[] {
-  return mergeLinks(calls.map((call) => linkOf(name, call)));
+export function callLinks(caller: Caller & Pick<ManifestService, 'calls'>): CallLink[] {
+  return mergeLinks((caller.calls ?? []).map((call) => linkOf(caller, call)));
 }
 
 /** All addresses on which the proxies of a service listen, for its clients and for their status. */
@@ -27,7 +36,7 @@ export function proxyHosts(service: ManifestService): string[] {
   const [primaries, links] = [localProxies(service), callLinks(service)];
   const statuses = [
     ...primaries.map(({ status }) => status),
-    ...(service.calls ? [callsStatus(service.name)] : []),
+    ...(service.calls ? [callsStatus(originalNameIn(service))] : []),
   ];
   return [
     ...[...primaries, ...links].map(({ host }) => host),

@@ -23,12 +23,15 @@ export interface CallProxiesDeps extends CallProxyDeps {
   /** Keeps the links and pools for the next agent. */
   readonly file: string;
   readonly stopping: AbortSignal;
+  /** Default: no service was renamed. */
+  readonly originalNameOf?: (service: string) => string;
   readonly logger: Logger;
   /** `asks` or a `problemOf` may differ. */
   readonly changed: () => void;
 }
 
 interface Saved {
+  /** By original name. */
   readonly callers: Readonly<Record<string, Pick<CallProxy, 'links' | 'places'>>>;
   readonly pools: CallPools;
 }
@@ -71,8 +74,10 @@ export class CallProxies {
     const { file, host } = this.#deps;
     this.#saved = { ...this.#saved, ...jsonObject(await readFile(file, 'utf8').catch(() => '')) };
     this.#pools = this.#saved.pools;
-    for (const [caller, saved] of Object.entries(this.#saved.callers))
-      Object.assign(this.#proxyOf(caller), saved);
+    for (const [original, saved] of Object.entries(this.#saved.callers)) {
+      const caller = host.state.current.services.find(({ process }) => process.service === original);
+      Object.assign(this.#proxyOf(caller?.name ?? original), saved);
+    }
     for (const { name, calls } of host.state.current.services)
       if (calls && !this.#proxies.has(name)) this.#proxyOf(name).links = calls;
   }
@@ -116,6 +121,13 @@ export class CallProxies {
       this.#pools = { ...this.#pools, [poolKey(link)]: { instances, heldUntil: 0 } };
     }
     await this.#use(caller, mergeLinks(this.#proxies.get(caller)?.links ?? [], links));
+  }
+
+  /** The caller has another name from now on. Its proxy keeps running. */
+  rename(caller: string, name: string): void {
+    const proxy = this.#proxies.get(caller);
+    for (const map of [this.#proxies, this.#problems]) map.delete(caller);
+    if (proxy) this.#proxies.set(name, proxy);
   }
 
   /** Waits until the caller's proxy, whose unit has started, has all links. Throws StepError. */
@@ -269,14 +281,18 @@ export class CallProxies {
   }
 
   #proxyOf(caller: string): CallProxy {
-    const proxy = this.#proxies.get(caller) ?? new CallProxy(caller, this.#deps);
+    const proxy =
+      this.#proxies.get(caller) ?? new CallProxy(this.#deps.originalNameOf?.(caller) ?? caller, this.#deps);
     this.#proxies.set(caller, proxy);
     return proxy;
   }
 
   #save(): Promise<void> {
     const save = async (): Promise<void> => {
-      const callers = [...this.#proxies].map(([name, { links, places }]) => [name, { links, places }]);
+      const callers = [...this.#proxies.values()].map(({ caller, links, places }) => [
+        caller,
+        { links, places },
+      ]);
       const saved: Saved = { callers: Object.fromEntries(callers), pools: this.#pools };
       if (!isDeepStrictEqual(saved, this.#saved))
         await writeFileAtomic(this.#deps.file, JSON.stringify(saved));

@@ -43,7 +43,8 @@ export class CallProxy {
   /** How many servers each pool has. It only grows, because a change needs a reload. */
   places: Readonly<Record<string, number>> = {};
   readonly unit: string;
-  readonly #caller: string;
+  /** Its original name. */
+  readonly caller: string;
   readonly #directory: string;
   readonly #deps: CallProxyDeps;
   /** Members don't wait for a reload. */
@@ -52,7 +53,7 @@ export class CallProxy {
   #containerNetworks: string[] | undefined;
 
   constructor(caller: string, deps: CallProxyDeps) {
-    this.#caller = caller;
+    this.caller = caller;
     this.unit = callsUnit(caller);
     this.#directory = deps.directoryOf(this.unit);
     this.#deps = deps;
@@ -87,7 +88,7 @@ export class CallProxy {
 
   /** Also makes the proxy read its members. Undefined: it doesn't answer. */
   status(): Promise<CallsStatus | undefined> {
-    const url = `http://${callsStatus(this.#caller)}/;csv;no-maint`;
+    const url = `http://${callsStatus(this.caller)}/;csv;no-maint`;
     return fetchText(url, statusTimeoutMs, longestStatusBytes).then(
       (page) => new CallsStatus(page),
       () => undefined,
@@ -120,7 +121,7 @@ export class CallProxy {
 
   async #writeConfig(): Promise<readonly string[]> {
     const links = await Promise.all(this.links.map((link) => this.#configured(link)));
-    const { files, frontends } = callsConfig(links, callsStatus(this.#caller), `/run/${this.unit}`);
+    const { files, frontends } = callsConfig(links, callsStatus(this.caller), `/run/${this.unit}`);
     const { 'haproxy.cfg': config = '', ...others } = files;
     for (const [name, content] of Object.entries(others)) await this.#write(name, content);
     if ((await this.#read('haproxy.cfg')) === config) return frontends;

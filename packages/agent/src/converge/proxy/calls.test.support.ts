@@ -92,7 +92,7 @@ export class Caller {
   }
 
   link(options: Options = {}): CallLink {
-    return linkOf(this.name, { path: [], service: 'api', port, ...options });
+    return linkOf(this, { path: [], service: 'api', port, ...options });
   }
 
   get address(): { host: string; port: number } {

@@ -1,4 +1,4 @@
-import { type ManifestAddress, type ManifestService, proxyPort, sha256 } from '@shoal/common';
+import { type ManifestAddress, type ManifestService, originalNameIn, proxyPort, sha256 } from '@shoal/common';
 import type { WatchedProxy } from '../model/rendered.js';
 
 /** The start of the names of their units. */
@@ -16,14 +16,13 @@ export interface LocalProxy
   readonly host: string;
 }
 
-/** The proxies that a service uses, once each. Their addresses only depend on names, so they are the same on all nodes. */
-export function localProxies({
-  name,
-  addresses = [],
-}: Pick<ManifestService, 'name' | 'addresses'>): LocalProxy[] {
-  const proxies = addresses.flatMap(({ service, nodes, proxy }) => {
+/** The proxies that a service uses, once each. Their addresses only depend on original names, so they are the same on all nodes. */
+export function localProxies(
+  user: Pick<ManifestService, 'name' | 'originalNames' | 'addresses'>,
+): LocalProxy[] {
+  const proxies = (user.addresses ?? []).flatMap(({ service, nodes, proxy }) => {
     if (proxy === undefined) return [];
-    const unit = `${proxyUnitPrefix}${name}_${service}${proxy.tls ? '_tls' : ''}${proxy.bridged ? '_bridge' : ''}`;
+    const unit = `${proxyUnitPrefix}${originalNameIn(user)}_${originalNameIn(user, service)}${proxy.tls ? '_tls' : ''}${proxy.bridged ? '_bridge' : ''}`;
     // A container has its own 127.0.0.0/8. No router forwards 247.0.0.0/8, which is reserved.
     const host = addressIn(proxy.bridged ? 247 : 127, unit);
     return {

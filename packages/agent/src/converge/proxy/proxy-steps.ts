@@ -1,4 +1,4 @@
-import { containerIdentifier, type ManifestService, proxyPort } from '@shoal/common';
+import { containerIdentifier, type ManifestService, originalNameIn, proxyPort } from '@shoal/common';
 import { execLine } from '../container/exec-line.js';
 import type { WatchedProxy } from '../model/rendered.js';
 import { callsLog, callsSteps } from './calls-steps.js';
@@ -44,10 +44,10 @@ export function withProxySteps(
   ca: string,
 ): ManifestService {
   const proxies = localProxies(service);
-  const { name, calls } = service;
+  const [name, { calls }] = [originalNameIn(service), service];
   if (proxies.length === 0 && calls === undefined) return service;
   const { container, unit = '' } = service.process;
-  const client = container === undefined ? unit : `${containerIdentifier(service.name)}.service`;
+  const client = container === undefined ? unit : `${containerIdentifier(name)}.service`;
   const isNewerNeeded = calls !== undefined || proxies.some(({ tls }) => tls);
   const steps: Step[] = [
     ...presetSteps,

@@ -1,5 +1,5 @@
 import { mkdir } from 'node:fs/promises';
-import { coded, type Manifest, type ManifestService, type PoolMemory } from '@shoal/common';
+import { coded, type Manifest, type ManifestService, originalNameIn, type PoolMemory } from '@shoal/common';
 import type { SupervisorKind } from '../../host/config.js';
 import { StepError } from '../../host/step-error.js';
 import { serviceHosts } from '../../membership/service-hosts.js';
@@ -42,7 +42,7 @@ export async function renderManifest(
 ): Promise<readonly RenderedService[]> {
   const services: RenderedService[] = [];
   for (const service of manifest.services) {
-    const directory = options.directoryOf(service.name);
+    const directory = options.directoryOf(originalNameIn(service));
     const supplied = await options.suppliedOf?.(service);
     const pools = withOwnNode(service.name, options.pools, facts, services);
     const own = { directory, pools, proxyStatus: proxyStatuses(service) };

@@ -75,7 +75,7 @@ export async function renderService(
   for (const step of service.steps) {
     await attributed(step.id, async () => {
       if (!(await renderer.holds(step.when))) return;
-      const rendered = await renderStep(step, renderer, service.name);
+      const rendered = await renderStep(step, renderer, context.service.name);
       own.push(step.isPreparation ? { ...rendered, isPreparation: true } : rendered);
     });
   }
@@ -87,7 +87,8 @@ export async function renderService(
     const steps = container?.steps ?? own;
     if (service.tasks === undefined) return { steps, tasks: undefined };
     const runner = container?.taskRunner ?? (await renderTaskRunner(service, renderer, context));
-    return renderTasks(service.tasks, steps, { ...runner, service: context.service, runsDirectory });
+    const owner = { name: service.name, directory: context.service.directory };
+    return renderTasks(service.tasks, steps, { ...runner, service: owner, runsDirectory });
   });
   const health = await attributed('health', () => renderHealth(service.health, renderer));
   const rendered = {
@@ -100,7 +101,7 @@ export async function renderService(
     health:
       settings === undefined
         ? health
-        : containerHealth(settings, containerName(service.name), health, service.health?.timeout),
+        : containerHealth(settings, containerName(context.service.name), health, service.health?.timeout),
     logs: await attributed('logs', () => renderLogs(service.logs, renderer)),
     metrics: await attributed('metrics', () => renderMetrics(service.metrics, renderer)),
     ...(supplied === undefined ? {} : { supplied: supplied.versions }),

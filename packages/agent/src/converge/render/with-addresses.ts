@@ -23,7 +23,7 @@ export function withAddresses(
   const texts = addresses.map((address) => {
     const { path, port, service: name } = address;
     const what = `the address of "${name}"`;
-    const [proxy] = localProxies({ name: service.name, addresses: [address] });
+    const [proxy] = localProxies({ ...service, addresses: [address] });
     if (proxy) return { path, text: port === undefined ? proxy.host : `${proxy.host}:${proxyPort}`, what };
     const member = chooseMember({
       address,
@@ -43,7 +43,7 @@ export function withAddresses(
     return { path, text: port === undefined ? host : `${host}:${port}`, what };
   });
   const links = calls.map((call) => {
-    const { host } = linkOf(service.name, call);
+    const { host } = linkOf(service, call);
     const text = call.hostOnly ? host : `${host}:${proxyPort}`;
     return { path: call.path, text, what: `the address of "${call.service}"` };
   });

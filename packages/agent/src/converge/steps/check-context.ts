@@ -21,7 +21,7 @@ export function checkContext(service: RenderedService, host: HostAccess, signal:
     probe,
     clock,
     signal,
-    guard: paths.guard(service.name),
+    guard: paths.guard(service.process.service),
     output: () => {},
     directory: paths.dryRun,
     applied: state.current.applied[service.name],

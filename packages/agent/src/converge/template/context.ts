@@ -12,6 +12,7 @@ import {
   drainingOfTags,
   localityOf,
   mainPortsOf,
+  originalNameIn,
   parseAddress,
   poolMemory,
   servicesOfTags,
@@ -41,6 +42,7 @@ export interface TemplateContext extends Readonly<Record<string, unknown>> {
   readonly facts: TemplateFacts['facts'];
   readonly supervisor: SupervisorKind;
   readonly service: {
+    /** The original one, because blueprints name directories, units and users after it. */
     readonly name: string;
     readonly directory: string;
     readonly nodes: number;
@@ -108,7 +110,7 @@ export function templateContext(
     lease: facts.lease,
     supervisor: options.supervisor,
     service: {
-      name,
+      name: originalNameIn(service),
       directory: options.directory,
       nodes: options.sizeOf(name, members),
       peers: service.peers ?? [],

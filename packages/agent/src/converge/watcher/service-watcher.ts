@@ -93,6 +93,17 @@ export class ServiceWatcher {
     await Promise.all(renewed.map((watched) => this.#start(watched)));
   }
 
+  /** Watches a service under its new name, and keeps what is known of it. */
+  rename(former: string, service: ServiceInForce): Promise<void> {
+    const known = this.#watched.get(former);
+    known?.stop.abort();
+    this.#watched.delete(former);
+    if (known) this.#watched.set(service.name, known);
+    const renewed = this.#renewed(service);
+    this.#watched.set(service.name, renewed);
+    return this.#start(renewed);
+  }
+
   #renewed(service: ServiceInForce): Watched {
     const known = this.#watched.get(service.name);
     const { status = unknownStatus, health } = known ?? {};

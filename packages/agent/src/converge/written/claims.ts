@@ -48,7 +48,7 @@ export async function forgetMissingClaims(
 ): Promise<void> {
   for (const [service, claims] of Object.entries(state.current.claims ?? {})) {
     if (only?.includes(service) === false) continue;
-    if (isSuccess && state.current.services.some(({ name }) => name === service)) continue;
+    if (isSuccess && state.current.services.some(({ process }) => process.service === service)) continue;
     const left: Claim[] = [];
     for (const claim of claims)
       if ((isSuccess && claim.kind === 'user') || (await exists(claim, run))) left.push(claim);

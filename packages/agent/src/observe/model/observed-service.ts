@@ -3,6 +3,8 @@ import type { LogSource, ManifestLogPolicy, MetricSource } from '@shoal/common';
 /** What to observe of a service in force, with rendered templates. */
 export interface ObservedService {
   readonly service: string;
+  /** Absent: it wasn't renamed. */
+  readonly originalName?: string;
   readonly logs: readonly LogSource[];
   /** Absent: all lines go to the controller. */
   readonly logPolicy?: ManifestLogPolicy;

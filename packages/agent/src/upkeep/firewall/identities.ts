@@ -29,17 +29,17 @@ const markOf = (key: string): number => Number.parseInt(sha256(key).slice(0, 7),
 export function identitiesOf(occupants: readonly Occupant[], { uids, macs }: HostIdentities): Identity[] {
   const byUid = new Map<number, Set<string>>();
   const containers = new Map<string, Identity>();
-  for (const { name, users, network } of occupants) {
+  for (const { name, originalName = name, users, network } of occupants) {
     for (const uid of users.flatMap((user) => uids.get(user) || []))
       getOrAdd(byUid, uid, () => new Set()).add(name);
     const own = { mark: markOf(name), services: [name], ...containers.get(name) };
     if (network === 'host')
       containers.set(name, {
         ...own,
-        units: [`${containerIdentifier(name)}.service`, `shoal-task-${name}_*.service`],
+        units: [`${containerIdentifier(originalName)}.service`, `shoal-task-${name}_*.service`],
       });
     if (network === 'bridge')
-      containers.set(name, { ...own, macs: [macPrefix(name), macs.get(name) ?? []].flat() });
+      containers.set(name, { ...own, macs: [macPrefix(originalName), macs.get(name) ?? []].flat() });
   }
   const users = [...byUid].map(([uid, names]) => ({ mark: markOf(`${uid}`), services: [...names], uid }));
   return [...containers.values(), ...users];

@@ -262,8 +262,10 @@ export class NodeFirewall {
     if (missing.length > 0) for (const [user, uid] of await host.uids(missing)) this.#uids.set(user, uid);
     if (this.#loaded !== undefined) return;
     // A container that started before it had a fixed address keeps the one from podman.
-    for (const { name } of this.#inForce?.filter(({ network }) => network === 'bridge') ?? []) {
-      const mac = await host.mac(name);
+    for (const { name, originalName = name } of this.#inForce?.filter(
+      ({ network }) => network === 'bridge',
+    ) ?? []) {
+      const mac = await host.mac(originalName);
       if (mac !== undefined) this.#macs.set(name, mac);
     }
   }

@@ -52,6 +52,7 @@ export function changeSpec(
   defaultReason: string,
   flags: CommitFlags,
   editsFor: (services: Services, client: ControllerClient) => Promise<readonly SpecEdit[]>,
+  more: Pick<OperationInput<'spec.edit'>, 'rename'> = {},
 ): Promise<void> {
   const { reason = defaultReason, strategy, pastMigrations } = flags;
   return context.withClient(async (client) => {
@@ -59,7 +60,7 @@ export function changeSpec(
     const { editOf } = present;
     const base = baseOf(present, flags);
     const edits = await editsFor(present.content.services, client);
-    const { spec, warnings } = await client.call('spec.edit', { edits, ...base });
+    const { spec, warnings } = await client.call('spec.edit', { edits, ...more, ...base });
     for (const warning of context.json ? [] : warnings) context.note(warningText(warning, context.paint));
     if (flags.plan) return showPlan(context, { spec, onNodes: true, ...(editOf && { editOf }) });
     const input: OperationInput<'spec.apply'> = {

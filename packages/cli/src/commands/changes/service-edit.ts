@@ -32,7 +32,7 @@ const note = `
 Values are read as YAML, so 8080 is a number and [a, b] is a list. If the parameter takes text, the value is
 used as you typed it, unless it starts with { or a quote.`;
 
-/** `shoal service add|set|rm`. */
+/** `shoal service add|set|rename|rm`. */
 export function addServiceEditCommands(service: Command): void {
   const add = service.command('add').description('Add a service to the spec, and roll it out');
   withSettings(
@@ -51,6 +51,15 @@ export function addServiceEditCommands(service: Command): void {
       (key: string, keys: readonly string[] = []) => [...keys, key],
     )
     .action(action(setService));
+  const rename = service
+    .command('rename')
+    .summary('Rename a service, and keep its data')
+    .description(
+      'Rename a service in the spec, also in routes and other references, and roll that out. It keeps its data, release, history and backups.',
+    )
+    .argument('<name>', 'The name of the service')
+    .argument('<new-name>', 'Its new name');
+  withCommitOptions(rename).action(action(renameService));
   const remove = service
     .command('rm')
     .description('Remove a service from the spec, and stop it on its nodes');
@@ -115,6 +124,10 @@ function setService(
   return changeSpec(context, `changes ${name}`, flags, (services, client) =>
     settingEdits(client, name, find(services, name).blueprint, given, flags),
   );
+}
+
+function renameService(context: CommandContext, from: string, to: string, flags: Flags): Promise<void> {
+  return changeSpec(context, `renames ${from} to ${to}`, flags, async () => [], { rename: { from, to } });
 }
 
 function removeService(context: CommandContext, name: string, flags: Flags): Promise<void> {

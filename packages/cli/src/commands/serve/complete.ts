@@ -64,6 +64,7 @@ const argumentKinds: Readonly<Record<string, readonly (NameKind | 'contexts' | '
   'service add': ['nothing', 'blueprints', 'nothing'],
   'service set': ['services', 'nothing'],
   'service rm': ['services'],
+  'service rename': ['services', 'nothing'],
   'service scale': ['services', 'nothing'],
   'service report': ['services', 'nothing'],
   'service restart': ['services', 'nodes'],

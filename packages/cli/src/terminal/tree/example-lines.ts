@@ -28,6 +28,7 @@ shoal service add lb haproxy --nodes lb-1,lb-2 service=web 'tlsCertificate={ cer
 shoal service set web listenPort=8081
 shoal service set lb protection.client.burst=50 --unset sticky --plan
 shoal service rm web --plan # See what removing it would change
+shoal service rename api shop-api # It keeps its data, release and backups
 shoal service scale api 5 # Run it on five nodes
 shoal service report ldap # See how far each directory server is behind
 shoal service restart api # Restart it on one node after another

@@ -93,6 +93,13 @@ export interface ChangeOperations {
       editOf?: RevisionNumber;
       /** In this order. Without any, the spec is returned as it is. @maxItems 1000 */
       edits: readonly SpecEdit[];
+      /** Before the edits, rename a service, also in all references to it. */
+      rename?: {
+        /** @maxLength 63 */
+        from: string;
+        /** @maxLength 63 */
+        to: string;
+      };
       /** Also find the problems of the result, and the ports that change. Neither nodes nor registries are asked. */
       check?: boolean;
       /** As for `spec.apply`. `check` assumes that they exist, and ignores their values. @maxProperties 1000 @writeOnly */

@@ -49,6 +49,7 @@ import { awaitedTasks } from './awaited-tasks.js';
 import { compileSteps, withoutUnusedPrograms } from './compile-steps.js';
 import { orderedServicesOn, placementOfService } from './placement.js';
 import { proxiesOf, usesProxies } from './proxies.js';
+import { compileOriginalNames, withOriginalStore } from './renamed-services.js';
 
 /** The input for a manifest. */
 export interface ManifestSources {
@@ -113,7 +114,8 @@ export function compileManifest(sources: ManifestSources, known: ServiceEntries 
     const resolved = resolveParams(blueprint, completed, node);
     const databases = databasesAmong(referencePlaces(blueprint, resolved));
     const userOf = (reference: DatabaseReference) => databaseUser(reference, spec, blueprints);
-    const params = withImpliedCalls(blueprint, withDatabaseUrls(resolved, databases, userOf));
+    const called = withImpliedCalls(blueprint, withDatabaseUrls(resolved, databases, userOf));
+    const params = withOriginalStore(called, blueprint, spec);
     for (const { message } of databases.flatMap((one) => databaseMistakes(one, spec, blueprints)))
       problems.push({ message: `services.${name}: ${message}` });
     const placed = placeSecrets(params, secrets, `services.${name}.params`, problems);
@@ -131,6 +133,7 @@ export function compileManifest(sources: ManifestSources, known: ServiceEntries 
     );
     const context = {
       ...placeTexts(referencePlaces(blueprint, params), databases, sources, isBridged(blueprint, params)),
+      ...compileOriginalNames(name, sources),
       ...(images === undefined ? {} : { images }),
       ...(tunnels.length > 0 && { tunnels }),
       ...(mainPorts && { mainPorts }),

@@ -2,6 +2,7 @@ import type { BlueprintSet } from '../blueprint/blueprint-set.js';
 import type { ParamValue, Spec } from '../spec/spec.js';
 import { withLogins } from './logins.js';
 import { withOffSite } from './off-site.js';
+import { withOriginalSources } from './renamed-services.js';
 import { withSharedData } from './shared-data.js';
 
 /**
@@ -10,5 +11,6 @@ import { withSharedData } from './shared-data.js';
  * `storageKey`: see `withOffSite`.
  */
 export function withImplied(spec: Spec, blueprints: BlueprintSet, storageKey?: ParamValue): Spec {
-  return withOffSite(withSharedData(withLogins(spec, blueprints), blueprints), blueprints, storageKey);
+  const linked = withSharedData(withLogins(withOriginalSources(spec), blueprints), blueprints);
+  return withOffSite(linked, blueprints, storageKey);
 }

@@ -1,4 +1,5 @@
 import type { BlueprintSet } from '../blueprint/blueprint-set.js';
+import { originalNameOf } from '../spec/original-names.js';
 import type { Spec } from '../spec/spec.js';
 import { knownService, type LoginUse, loginServices, loginUses } from './login-uses.js';
 import { paramsOf, storedName, withCertificate, withNeed, withParams } from './spec-edits.js';
@@ -22,7 +23,7 @@ export function withLogins(spec: Spec, blueprints: BlueprintSet): Spec {
 
 function withSecret(spec: Spec, name: string, parameter: string, suffix: string): Spec {
   if (paramsOf(spec, name)[parameter]) return spec;
-  const secret = storedName(name, `oauth2-${suffix}`);
+  const secret = storedName(originalNameOf(spec, name), `oauth2-${suffix}`);
   const create = { ...spec.create, secrets: [...new Set([...(spec.create?.secrets ?? []), secret])] };
   return withParams({ ...spec, create }, name, { [parameter]: { secret } });
 }
@@ -41,7 +42,7 @@ function withClient(spec: Spec, name: string, uses: readonly LoginUse[], bluepri
   // Keycloak leaves the default port out of its issuer.
   const issuer = `${publicUrl.replace(/:443$/, '')}/realms/${realm}`;
   const base = `${issuer}/protocol/openid-connect`;
-  const clientId = `shoal-login-${name}`;
+  const clientId = `shoal-login-${originalNameOf(spec, name)}`;
   const complete = withParams(withCa(withSecret(spec, name, 'clientSecret', 'client'), name), name, {
     issuer,
     clientId,

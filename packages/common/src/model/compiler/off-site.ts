@@ -4,6 +4,7 @@ import type { Blueprint } from '../blueprint/blueprint.js';
 import { kindOf } from '../blueprint/kind.js';
 import { declaresData, hasWritableVolumes, nodeBoundData, writtenVariants } from '../manifest/local-data.js';
 import { paramLayers } from '../manifest/resolve-params.js';
+import { originalNameOf } from '../spec/original-names.js';
 import type { OffSiteSpec, Params, ParamValue, ServiceSpec, Spec } from '../spec/spec.js';
 import { foldersOf, takesFolders } from './shared-data.js';
 import { storedName } from './spec-edits.js';
@@ -45,12 +46,12 @@ export function withOffSite(
       const implied = kindOf(blueprint) === 'sql-database' ? forDatabase : forFiles;
       const key = { accessKeyId: offSite.accessKeyId, secretKey: storageKey ?? offSite.secretKey };
       const inBucket = (params: Params) =>
-        implied(name, params, offSite, { ...key, ...mapping(params['offSite']) }, blueprint);
+        implied(originalNameOf(spec, name), params, offSite, { ...key, ...mapping(params['offSite']) }, blueprint);
       const isGuarded = hasGuard && service.params?.['localData'] !== 'cache';
       changed[name] = isGuarded
         ? withGuard(service, (params) => mapping(inBucket(params)['offSite']))
         : { ...service, params: { ...service.params, ...inBucket(service.params ?? {}) } };
-      secrets.add(keyOf(name).secret);
+      secrets.add(keyOf(originalNameOf(spec, name)).secret);
     } else if (hasData) changed[name] = withGuard(service, (params) => onHost(spec, service, params));
   }
   if (offSite === undefined && Object.keys(changed).length === 0) return spec;

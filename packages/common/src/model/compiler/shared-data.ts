@@ -3,6 +3,7 @@ import type { Blueprint } from '../blueprint/blueprint.js';
 import type { BlueprintSet } from '../blueprint/blueprint-set.js';
 import { kindOf } from '../blueprint/kind.js';
 import { applicationUser } from '../spec/application-user.js';
+import { originalNameOf } from '../spec/original-names.js';
 import type { Params, Spec } from '../spec/spec.js';
 import { paramsOf, withCertificate, withNeed, withParams } from './spec-edits.js';
 
@@ -40,21 +41,22 @@ export function withSharedData(spec: Spec, blueprints: BlueprintSet): Spec {
 
 /** Each service has a name of its own, because blueprints before 1.4.0 know their peers by it. */
 function withOwnCertificate(spec: Spec, files: string): Spec {
-  const { certificate, hostname = `${files}.files.internal` } = paramsOf(spec, files);
+  const { certificate, hostname = `${originalNameOf(spec, files)}.files.internal` } = paramsOf(spec, files);
   if (certificate) return spec;
   return withCertificate(withParams(spec, files, { hostname }), files, 'peers', String(hostname));
 }
 
 function accountOf(spec: Spec, application: string): string {
-  return String(paramsOf(spec, application)['user'] || applicationUser(application));
+  return String(paramsOf(spec, application)['user'] || applicationUser(originalNameOf(spec, application)));
 }
 
 function withFolder(spec: Spec, files: string, name: string): Spec {
   const { sharedBy, dataOf } = paramsOf(spec, name);
   if (sharedBy !== files || dataOf) return spec;
   const folders = foldersOf(spec, files);
-  const folder = { path: dataDirectory(name), shared: true, owner: accountOf(spec, name), mode: '0750' };
-  return withParams(spec, files, { folders: { ...folders, [name]: { ...folder, ...folders[name] } } });
+  const own = originalNameOf(spec, name);
+  const folder = { path: dataDirectory(own), shared: true, owner: accountOf(spec, name), mode: '0750' };
+  return withParams(spec, files, { folders: { ...folders, [own]: { ...folder, ...folders[own] } } });
 }
 
 function withUser(spec: Spec, files: string, name: string, blueprints: BlueprintSet): Spec {

@@ -1,6 +1,7 @@
 import { sha256 } from '../../base/files/sha256.js';
 import type { BlueprintSet } from '../blueprint/blueprint-set.js';
 import { withImpliedNeeds } from '../references/address-references.js';
+import { originalNameOf } from '../spec/original-names.js';
 import { needsCycle } from '../spec/service-order.js';
 import type { Params, ServiceSpec, Spec } from '../spec/spec.js';
 
@@ -27,7 +28,7 @@ export function withParams(spec: Spec, name: string, more: Params): Spec {
 
 /** The spec in which the parameter `certificate` of a service is a new one from the cluster's CA. */
 export function withCertificate(spec: Spec, name: string, suffix: string, host: string): Spec {
-  const certificate = storedName(name, suffix);
+  const certificate = storedName(originalNameOf(spec, name), suffix);
   const certificates = { [certificate]: { hosts: [host] }, ...spec.create?.certificates };
   return withParams({ ...spec, create: { ...spec.create, certificates } }, name, {
     certificate: { certificate },

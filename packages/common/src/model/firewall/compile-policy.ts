@@ -39,6 +39,8 @@ interface Version extends LiveVersion {
   readonly links: readonly Link[];
   /** The floating addresses that it holds. */
   readonly floating: readonly string[];
+  /** All of the service's names, while nodes have it under several. Default: only `name`. */
+  readonly names?: readonly string[];
 }
 
 /** Each service of a spec, as if its rollout had succeeded. */
@@ -55,7 +57,7 @@ export async function compilePolicy(
   before: Exposures,
   nodes: readonly NodeWithAddress[],
 ): Promise<CompiledPolicy> {
-  const versions = (await Promise.all(live.map(describe))).flat();
+  const versions = underAllNames((await Promise.all(live.map(describe))).flat());
   const byName = groupBy(versions, ({ name }) => name);
   const declared = [...versions.flatMap(({ links }) => links), ...literalLinks(versions, nodes)];
   const linksTo = groupBy(withClientServices(declared, versions), ({ to }) => to);
@@ -67,7 +69,9 @@ export async function compilePolicy(
   const services = [...byName].flatMap(([name, own]): ServiceAccess | [] => {
     const good = own.find(({ isGood }) => isGood);
     const { blueprint, settings } = good ?? (own.at(-1) as Version);
-    const known = Object.hasOwn(before, name) ? before[name] : undefined;
+    const [known] = [name, ...(own[0]?.names ?? [])].flatMap(
+      (one) => (Object.hasOwn(before, one) && before[one]) || [],
+    );
     const isUsed = (good ? usedByGood : used).has(name);
     const exposure = nextExposure(known, { blueprint, isDeclared: settings.isWayIn, isUsed });
     exposures[name] = exposure;
@@ -139,6 +143,27 @@ async function describe(version: LiveVersion): Promise<Version | []> {
   return { ...version, service, blueprint, settings, ports, links, floating };
 }
 
+/** During a rename, each instance has the rules and the rights of both names, and admits its peers under either. */
+function underAllNames(versions: readonly Version[]): readonly Version[] {
+  const namesByName = new Map<string, string[]>();
+  for (const same of groupBy(versions, ({ name, service }) => service.originalName ?? name).values()) {
+    const names = [...new Set(same.map(({ name }) => name))];
+    for (const name of names.length > 1 ? names : []) namesByName.set(name, names);
+  }
+  if (namesByName.size === 0) return versions;
+  const namesOf = (name: string): string[] => namesByName.get(name) ?? [name];
+  return versions.flatMap((version) => {
+    const names = namesOf(version.name);
+    const settings = { ...version.settings, services: version.settings.services.flatMap(namesOf) };
+    return names.map((name) => {
+      const links = version.links.flatMap((link) =>
+        namesOf(link.to).map((to) => ({ ...link, from: name, to })),
+      );
+      return { ...version, name, names, settings, links };
+    });
+  });
+}
+
 function distinct<T>(values: readonly T[]): T[] {
   return firstOfEach(values, (value) => JSON.stringify(value));
 }
@@ -151,12 +176,20 @@ function accessOf(
 ): Omit<ServiceAccess, 'kind' | 'foreign'> {
   const settings = own.map((version) => version.settings);
   const admitted = (some: readonly Link[]): string[] =>
-    [...new Set([name, ...some.map(({ from }) => from), ...settings.flatMap((one) => one.services)])].sort();
+    [
+      ...new Set([
+        ...(own[0]?.names ?? [name]),
+        ...some.map(({ from }) => from),
+        ...settings.flatMap((one) => one.services),
+      ]),
+    ].sort();
   const named = [...new Set(links.flatMap(({ ports }) => ports))].sort((a, b) => a - b);
   const chosen = links.filter(({ as }) =>
     settings.some(({ only }) => as === 'helper' || only?.[as === 'caller' ? 'callers' : 'balancers']),
   );
-  const mainPorts = own.flatMap(({ content }) => mainPort(content.spec, name, content.blueprints) ?? []);
+  const mainPorts = own.flatMap(({ content, names = [name] }) =>
+    names.flatMap((one) => mainPort(content.spec, one, content.blueprints) ?? []),
+  );
   const restricted = {
     ports: [...new Set([...mainPorts, ...chosen.flatMap(({ ports }) => ports)])].sort((a, b) => a - b),
     services: admitted(chosen),

@@ -131,6 +131,10 @@ export interface ManifestTask
 /** A service on one node: the blueprint's parts and the node's parameters, with unrendered templates. */
 export interface ManifestService {
   readonly name: string;
+  /** Of itself and of the services that it refers to, if they were renamed. Read it with `originalNameIn`. Absent: none. */
+  readonly originalNames?: Readonly<Record<string, string>>;
+  /** Only in an agent's state: it has its new name, but the rest of that change isn't applied yet. */
+  readonly isBeingRenamed?: true;
   readonly blueprint: string;
   readonly blueprintVersion: string;
   /** Absent if it follows from the blueprint's name. Read it with `kindOfService`. */

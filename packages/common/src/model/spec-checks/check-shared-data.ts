@@ -6,6 +6,7 @@ import { kindOf } from '../blueprint/kind.js';
 import { knownService } from '../compiler/login-uses.js';
 import { dataDirectory, foldersOf, takesFolders } from '../compiler/shared-data.js';
 import { type NodePlace, paramLayers, runsOn } from '../manifest/resolve-params.js';
+import { originalNameOf } from '../spec/original-names.js';
 import type { ServiceSpec, Spec } from '../spec/spec.js';
 
 interface Context {
@@ -41,8 +42,9 @@ function sharingMistake(
     return `unknown service "${sharedBy}"${meantOrKnown(sharedBy, Object.keys(spec.services))}. Add it with the blueprint "files"`;
   if (!takesFolders(files.blueprint))
     return `expected a service with the blueprint "files" 1.3.0 or later, but "${sharedBy}" has ${files.service.blueprint}`;
-  const { path = dataDirectory(name) } = foldersOf(spec, sharedBy)[name] ?? {};
-  if (path !== dataDirectory(name))
+  const own = originalNameOf(spec, name);
+  const { path = dataDirectory(own) } = foldersOf(spec, sharedBy)[own] ?? {};
+  if (path !== dataDirectory(own))
     return `"${sharedBy}" has another folder with the name "${name}". Rename that folder`;
   const others = nodes.filter((node) => runsOn(service, node) && !runsOn(files.service, node));
   if (others.length === 0) return undefined;

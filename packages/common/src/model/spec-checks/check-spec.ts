@@ -123,6 +123,7 @@ export function checkSpec(
     // Names are keys of plain objects. This only matches `constructor`, which each of them seems to have.
     if (name in Object.prototype && !present.isStored)
       report(['services', name], `a service can't be named "${name}"; choose another name`, 'key');
+    checkOriginalName(name, spec, report);
     checkNeeds(service, ['services', name, 'needs'], spec, report);
     checkNodes(service, ['services', name], places, context, report);
     const blueprint = blueprints.get(service.blueprint);
@@ -188,6 +189,24 @@ function checkExtends(
   const base = spec.services[name];
   const mistake = base && extendsMistake(name, base, kindOf(blueprint));
   if (mistake !== undefined) report(path, `${formatPath(path)}: ${mistake}`);
+}
+
+/** Two services with the same original name would share their directories, units and backups. */
+function checkOriginalName(name: string, { services }: Spec, report: Report): void {
+  const { originalName = name } = services[name] ?? {};
+  if (originalName === name) return;
+  const path = ['services', name, 'originalName'];
+  const rival = Object.keys(services).find(
+    (other) => other !== name && (other === originalName || services[other]?.originalName === originalName),
+  );
+  if (rival === originalName)
+    report(
+      ['services', rival],
+      `services.${rival}: ${name} was renamed from ${rival}, and keeps its data under that name. Choose another name`,
+      'key',
+    );
+  else if (rival !== undefined)
+    report(path, `${formatPath(path)}: ${rival} has the same one. Only one can keep the data`);
 }
 
 function checkNeeds(service: ServiceSpec, path: DocumentPath, { services }: Spec, report: Report): void {

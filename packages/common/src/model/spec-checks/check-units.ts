@@ -100,7 +100,10 @@ export async function unitsOf(
   for (const node of nodes.filter((one) => runsOn(service, one))) {
     const params = resolveParams(blueprint, service, node);
     const unit = await getOrAdd(renderedUnits(params), name, () =>
-      renderTemplate(template, 'process.unit', { params, service: { name } }).catch(() => ''),
+      renderTemplate(template, 'process.unit', {
+        params,
+        service: { name: service.originalName ?? name },
+      }).catch(() => ''),
     );
     if (unit) units.set(node.name, unit);
   }

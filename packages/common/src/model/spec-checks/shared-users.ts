@@ -50,5 +50,5 @@ function usersOf(
   if (kindOf(blueprint) !== 'application')
     return [...new Set(blueprint.steps.flatMap((step) => (step.type === 'user' ? step.name : [])))];
   const { user } = resolveParams(blueprint, service, node);
-  return typeof user === 'string' ? [user || applicationUser(name)] : [];
+  return typeof user === 'string' ? [user || applicationUser(service.originalName ?? name)] : [];
 }

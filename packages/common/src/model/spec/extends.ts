@@ -191,10 +191,10 @@ function inherit(
 }
 
 /** A worker needs the same files as its application, and so the same user. */
-function dataOwner(name: string, { params = {} }: ServiceSpec): Params {
+function dataOwner(name: string, { params = {}, originalName = name }: ServiceSpec): Params {
   const { dataPaths } = params;
   return Array.isArray(dataPaths) && dataPaths.length > 0
-    ? { dataOf: name, user: applicationUser(name) }
+    ? { dataOf: name, user: applicationUser(originalName) }
     : {};
 }
 

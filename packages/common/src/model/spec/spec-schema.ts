@@ -128,6 +128,7 @@ const service: JsonSchema = {
     },
     blueprintVersion: { type: 'string', pattern: `^${version}$`, expected: 'a version such as 1.0.0' },
     extends: serviceName,
+    originalName: serviceName,
     startsEmpty: { type: 'boolean' },
     nodes,
     count: { type: 'integer', minimum: 0, maximum: 10_000 },

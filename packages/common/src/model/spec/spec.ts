@@ -57,6 +57,8 @@ export interface ServiceSpec {
   readonly blueprintVersion?: string;
   /** The service whose release and variables it shares. In a parsed spec, they are already among its own. */
   readonly extends?: string;
+  /** Its name before it was first renamed. Hosts, backups and generated secrets keep that one. Default: its name. */
+  readonly originalName?: string;
   /** It replaces a service with data, and is meant to start without that data. Default: false. */
   readonly startsEmpty?: boolean;
   /** With `count`: the nodes to choose from, by default all. */

@@ -18,6 +18,15 @@ export function surgeTag(surges: ReadonlyMap<string, SurgePorts>): Readonly<Reco
   return entries.length === 0 ? {} : { srg: entries.join() };
 }
 
+/** The entry of `srg` for the copy of a service that listens on `port`, under another name. Undefined: it has none. */
+export function surgeEntryAs(tag: string, service: string, name: string, port: number): string | undefined {
+  const key = keyOf(service, port);
+  return tag
+    .split(',')
+    .find((entry) => entry.startsWith(key))
+    ?.replace(key, keyOf(name, port));
+}
+
 /** Whether a member runs a copy of any service. */
 export const hasSurge = ({ tags }: TemplateMember): boolean => 'srg' in tags;
 

@@ -4,18 +4,21 @@ import {
   parseSpecAsync,
   renamedSince,
   renameNodes,
+  renamesBetween,
   runsOn,
   type ValueEdit,
   withKind,
 } from '@shoal/common';
 import type { Nodes } from '../../fleet/nodes/nodes.js';
 import type { Rollouts } from '../../fleet/rollout/rollouts.js';
-import type { Manifests, RevisionContent } from '../../records/manifests/manifests.js';
+import { asWritten, type Manifests, type RevisionContent } from '../../records/manifests/manifests.js';
 import type { ServiceRevisions } from '../../records/manifests/mixed-manifests.js';
+import { withRenames } from '../../records/manifests/renamed-content.js';
 import type { Revisions } from '../../records/manifests/revisions.js';
 import { noContent } from '../scopes/spec-effect.js';
 import { leftRelease } from './left-release.js';
 import { mergeEdit } from './merge-edit.js';
+import { renamedText } from './renamed-text.js';
 import { type RestoredSpec, restoreEdits, restoreServices, type Snapshot } from './restore-services.js';
 import { type Subset, withExtenders } from './subset.js';
 import { asItRan, type UnprovedDeps } from './unproved-changes.js';
@@ -59,6 +62,23 @@ export interface EditRequest {
   readonly updates?: readonly string[];
   /** The services that may return to their version from before a migration. Default: those in `uploads`. */
   readonly downgrades?: readonly string[];
+}
+
+/** An earlier revision with today's names, except for renames that are undone: both of their names are among `restored`. */
+async function withNamesOf(
+  source: Snapshot,
+  current: Snapshot,
+  restored: readonly string[],
+): Promise<Snapshot> {
+  const all = renamesBetween(source.content.spec, current.content.spec);
+  const renames = new Map([...all].filter((names) => !names.every((name) => restored.includes(name))));
+  if (renames.size === 0) return source;
+  const { text } = await renamedText(
+    { spec: source.text, file: source.file },
+    asWritten(source.content),
+    renames,
+  );
+  return { ...source, text, content: withRenames(source.content, renames) };
 }
 
 /** Builds specs that change some services, from the revision that runs or is being rolled out. It stores nothing. */
@@ -159,7 +179,7 @@ export class ServiceEdits {
     const current = await this.snapshot(base);
     const sources = new Map<string, Snapshot>();
     for (const revision of new Set(Object.values(services))) {
-      const source = await this.snapshot(revision);
+      const source = await withNamesOf(await this.snapshot(revision), current, Object.keys(services));
       for (const name of Object.keys(services)) if (services[name] === revision) sources.set(name, source);
     }
     const places = this.#deps.nodes.places();

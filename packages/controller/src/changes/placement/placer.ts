@@ -10,7 +10,9 @@ import {
   type PlanPlacement,
   parseDuration,
   parseSize,
+  type Renames,
   renamedSince,
+  renamesBetween,
   runsOn,
   type ServiceSpec,
   type Spec,
@@ -20,6 +22,7 @@ import type { DrainRequests } from '../../fleet/nodes/drain-requests.js';
 import type { Nodes } from '../../fleet/nodes/nodes.js';
 import type { Rollouts } from '../../fleet/rollout/rollouts.js';
 import { asWritten, type Manifests } from '../../records/manifests/manifests.js';
+import { namedAsIn, withRenames } from '../../records/manifests/renamed-content.js';
 import type { AbsenceTracker } from './absence-tracker.js';
 import { dataPin } from './data-pins.js';
 import type { Demand, Host } from './model.js';
@@ -96,10 +99,10 @@ export class Placer {
 
   /** `spec`: as it was written. */
   async place(spec: Spec, blueprints: BlueprintSet, options: PlacerOptions = {}): Promise<SpecPlacement> {
-    const { before, coming, versionOf, dormant = {} } = await this.#newest();
+    const { before, coming, versionOf, dormant = {}, renames } = await this.#newest(spec);
     const advice = new Map<string, string>();
     const nodes = this.#deps.nodes.addressedPlaces();
-    const desired = this.#desired();
+    const desired = this.#desired(renames);
     const placement: Record<string, readonly string[]> = {};
     const all: { readonly demand: Demand; readonly isChanged: boolean; readonly lacks: number }[] = [];
     for (const [name, service] of Object.entries(spec.services)) {
@@ -159,13 +162,14 @@ export class Placer {
     const { goodContent } = rollouts.versions;
     if (service?.count === undefined || !goodContent) return undefined;
     const holders = nodes.places().filter((node) => last.includes(node.name) && runsOn(service, node));
-    const good = asWritten(goodContent).spec.services[name];
+    const good = asWritten(namedAsIn(goodContent, spec)).spec.services[name];
     const history = { good, last, holders: holders.map((node) => node.name) };
     return dataPin(spec, service, blueprints.get(service.blueprint), history);
   }
 
   /** The services as written in the revision that runs or is being rolled out, and the nodes that a rollout adds. */
-  async #newest(): Promise<{
+  async #newest(next: Spec): Promise<{
+    renames: Renames;
     before: Map<string, ServiceSpec>;
     coming: Map<string, readonly string[]>;
     versionOf: (service: ServiceSpec) => string | undefined;
@@ -173,14 +177,18 @@ export class Placer {
   }> {
     const { rollouts, manifests, nodes } = this.#deps;
     const revision = rollouts.versions.wanted;
-    if (revision === 0) return { before: new Map(), coming: new Map(), versionOf: () => undefined };
-    const { spec, written = spec, placement = {}, blueprints, dormant } = await manifests.content(revision);
+    if (revision === 0)
+      return { renames: new Map(), before: new Map(), coming: new Map(), versionOf: () => undefined };
+    const content = await manifests.content(revision);
+    const renames = renamesBetween(content.spec, next);
+    const { spec, written = spec, placement = {}, blueprints, dormant } = withRenames(content, renames);
     const renamed = renamedSince(nodes.places(), revision);
     const changing = new Set(rollouts.running.flatMap(({ services }) => services));
     const coming = Object.entries(placement)
       .filter(([service]) => changing.has(service))
       .map(([service, chosen]) => [service, chosen.map((node) => renamed.get(node) ?? node)] as const);
     return {
+      renames,
       before: new Map(Object.entries(written.services)),
       coming: new Map(coming),
       dormant,
@@ -189,12 +197,12 @@ export class Placer {
   }
 
   /** The nodes that should run each service now. After a failed rollout, that can differ from every revision. */
-  #desired(): Map<string, string[]> {
+  #desired(renames: Renames = new Map()): Map<string, string[]> {
     const { nodes } = this.#deps;
     const desired = new Map<string, string[]>();
     for (const { name } of nodes.places()) {
       for (const service of nodes.desiredServices(name)) {
-        getOrAdd(desired, service, () => []).push(name);
+        getOrAdd(desired, renames.get(service) ?? service, () => []).push(name);
       }
     }
     return desired;

@@ -1,8 +1,10 @@
 import {
   failureReason,
   isRolloutEnded,
+  originalNameOf,
   parseSpecAsync,
   plainText,
+  presentNameOf,
   type ReleaseResult,
   type ReleaseView,
   type ServiceSpec,
@@ -14,12 +16,14 @@ import { keys } from '../../base/store/keys.js';
 import type { Store } from '../../base/store/store.js';
 import type { Rollouts } from '../../fleet/rollout/rollouts.js';
 import { type Header, readRollout } from '../../fleet/rollout/stored.js';
+import type { Manifests } from '../../records/manifests/manifests.js';
 import type { RevisionRecord } from '../../records/manifests/revisions.js';
 import { scopedRollout } from '../scopes/scoped-views.js';
 
 export interface ReleaseHistoryDeps {
   readonly store: Store;
-  readonly rollouts: Pick<Rollouts, 'view'>;
+  readonly rollouts: Pick<Rollouts, 'view' | 'versions'>;
+  readonly manifests: Pick<Manifests, 'spec'>;
 }
 
 /** How many rollouts are searched for one page. */
@@ -67,13 +71,17 @@ export class ReleaseHistory {
   async page(service: string, limit: number, before?: number): Promise<{ found: Header[]; next?: number }> {
     const range = { reverse: true, limit: 100, ...(before && { after: keys.rollout(before) }) };
     const found: Header[] = [];
+    const names = new Set([service, this.#originalName(service)]);
     let left = mostSearched;
     for await (const page of pagesUnder(this.#deps.store, keys.rollouts, range)) {
       for (const header of page.map(decodeJson<Header>)) {
         const { revision, services } = header;
         if (left === 0) return { found, next: revision + 1 };
         left -= 1;
-        if (!services.includes(service)) continue;
+        if (!services.some((name) => names.has(name))) continue;
+        // The rollout of a rename owns both names.
+        if (names.size > 1 && services.length > 1)
+          names.add((await this.nameAt(service, header.from)) ?? service);
         if (found.length === limit) return { found, next: revision + 1 };
         found.push(header);
       }
@@ -92,7 +100,8 @@ export class ReleaseHistory {
     if (record === undefined || stored === undefined) return undefined;
     const whole = rollouts.view(stored.value);
     const { nodes, watch } = scope ? scopedRollout(whole, scope, false) : whole;
-    const all = nodes.flatMap(({ evidence = [] }) => evidence.filter((one) => one.service === service));
+    const name = (await this.nameAt(service, revision)) ?? service;
+    const all = nodes.flatMap(({ evidence = [] }) => evidence.filter((one) => one.service === name));
     const evidence = all.find(({ verified }) => verified) ?? all[0];
     const failure = nodes.find((node) => node.failure !== null)?.failure;
     const result = resultOf(stored.value);
@@ -102,12 +111,25 @@ export class ReleaseHistory {
     const key = `${revision} ${service}`;
     const source =
       this.#sources.get(key) ??
-      remember(this.#sources, key, sourceOf((await parseSpecAsync(spec, file)).services[service]));
+      remember(this.#sources, key, sourceOf((await parseSpecAsync(spec, file)).services[name]));
     return {
       ...{ revision, createdAt, author, reason, source, result, failure: plainText(why || '') },
       ...(commit && { commit }),
       ...(evidence && { evidence }),
     };
+  }
+
+  /** What a renamed service was called in a revision. Undefined: that lacks it, or is gone. Others have always had their name. */
+  async nameAt(service: string, revision: number): Promise<string | undefined> {
+    const original = this.#originalName(service);
+    if (original === service) return service;
+    const record = await this.record(revision);
+    return record && presentNameOf(await parseSpecAsync(record.spec, record.file), original);
+  }
+
+  #originalName(service: string): string {
+    const { manifests, rollouts } = this.#deps;
+    return originalNameOf(manifests.spec(rollouts.versions.wanted) ?? { services: {} }, service);
   }
 
   /** Undefined: there is no such revision. */

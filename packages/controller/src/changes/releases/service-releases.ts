@@ -16,6 +16,7 @@ import { changedSecrets } from '../../records/manifests/changed-secrets.js';
 import { diffImages } from '../../records/manifests/diff-decisions.js';
 import { diffSpecs } from '../../records/manifests/diff-specs.js';
 import { asWritten, type Manifests, type RevisionContent } from '../../records/manifests/manifests.js';
+import { nameIn } from '../../records/manifests/renamed-content.js';
 import { blueprintChanges } from '../blueprint-changes.js';
 import { leftRelease } from '../edits/left-release.js';
 import type { ServiceEdits } from '../edits/service-edits.js';
@@ -26,7 +27,7 @@ import { ReleaseHistory, type ReleaseHistoryDeps, resultOf } from './release-his
 
 export interface ServiceReleasesDeps extends ReleaseHistoryDeps {
   readonly rollouts: Pick<Rollouts, 'view' | 'versions' | 'changes'>;
-  readonly manifests: Pick<Manifests, 'content'>;
+  readonly manifests: Pick<Manifests, 'content' | 'spec'>;
   readonly serviceEdits: ServiceEdits;
   readonly specChanges: Pick<SpecChanges, 'apply' | 'checkRestore' | 'commitRestore'>;
   readonly wayBack: Pick<WayBack, 'losses'>;
@@ -125,8 +126,8 @@ export class ServiceReleases {
   }
 
   async #prepare(service: string, revision: number, actor: Actor) {
-    const { serviceEdits, specChanges, manifests } = this.#deps;
-    if (!Object.hasOwn((await manifests.content(revision)).spec.services, service))
+    const { serviceEdits, specChanges } = this.#deps;
+    if (!(await this.#has(revision, service)))
       throw new ShoalError('service-unknown', `Revision ${revision} has no service "${service}"`, {
         hint: `List its releases: shoal service releases ${service}`,
       });
@@ -169,13 +170,13 @@ export class ServiceReleases {
     found: readonly Header[],
     isComplete: boolean,
   ): Promise<number | undefined> {
-    const { serviceEdits, manifests } = this.#deps;
+    const { serviceEdits } = this.#deps;
     const good = found.filter((one) => resultOf(one) === 'succeeded').map(({ revision }) => revision);
     // Retention may have removed the release itself, but later revisions still contain it.
     const oldest = isComplete ? found.slice(-1).map(({ from }) => from) : [];
     for (const revision of [...good, ...oldest]) {
       if ((await this.#history.record(revision)) === undefined) continue;
-      if (!Object.hasOwn((await manifests.content(revision)).spec.services, service)) continue;
+      if (!(await this.#has(revision, service))) continue;
       if (found[0] && (await this.#isUnfinished(service, found[0]))) return revision;
       const restored = await serviceEdits.restored({ [service]: revision }).catch((thrown: unknown) => {
         if (ShoalError.from(thrown).code !== 'invalid_input') throw thrown;
@@ -185,6 +186,13 @@ export class ServiceReleases {
       if (changes.length + secrets.length > 0) return revision;
     }
     return undefined;
+  }
+
+  /** Whether a revision has the service, under any name. */
+  async #has(revision: number, service: string): Promise<boolean> {
+    const { manifests, serviceEdits } = this.#deps;
+    const [{ spec }, today] = [await manifests.content(revision), manifests.spec(serviceEdits.base)];
+    return Object.hasOwn(spec.services, service) || nameIn(spec, service, today) !== undefined;
   }
 
   async #checkExists(service: string): Promise<void> {

@@ -4,22 +4,28 @@ import {
   kindOfService,
   listed,
   type ManifestService,
+  originalNameIn,
+  originalNameOf,
   type Problem,
   problemsError,
+  renamesBetween,
   type Scope,
+  ShoalError,
+  type SpecContent,
   scopeListHas,
   type YamlDocument,
 } from '@shoal/common';
+import type { DrainRequests } from '../../fleet/nodes/drain-requests.js';
 import type { Nodes } from '../../fleet/nodes/nodes.js';
 import type { Header } from '../../fleet/rollout/stored.js';
 import { hasData } from '../../observe/watch/after-end.js';
 import type { Manifests, RevisionContent } from '../../records/manifests/manifests.js';
 import { entryAt } from '../../records/manifests/mixed-manifests.js';
-import type { SpecWithBlueprints } from '../blueprint-changes.js';
 import { findReplacements, type Replacement } from './find-replacements.js';
 
 export interface ReplacementsDeps {
   readonly nodes: Pick<Nodes, 'places' | 'ask'>;
+  readonly drains: Pick<DrainRequests, 'all'>;
   readonly manifests: Pick<Manifests, 'compiler'>;
   /** See `ReleaseHistory`. */
   readonly history: { page(service: string, limit: number): Promise<{ found: Header[] }> };
@@ -38,10 +44,10 @@ export class Replacements {
 
   /**
    * Returns warnings about those that the spec asks for. `running`: the contents that run or are being rolled out.
-   * @throws ShoalError `service-replaced`
+   * @throws ShoalError `service-replaced`, `service-rename-blocked`
    */
   async check(
-    after: SpecWithBlueprints,
+    after: SpecContent,
     running: readonly RevisionContent[],
     document: YamlDocument,
     scope: Scope | undefined,
@@ -51,13 +57,15 @@ export class Replacements {
     for (const before of running) {
       for (const { old, next } of findReplacements(before, after, running, places)) {
         // The scope's own refusal follows, and reveals nothing.
-        if (!scopeListHas(scope?.services, old) || (await this.#isUndo({ old, next }))) continue;
+        if (!scopeListHas(scope?.services, old) || (old !== next && (await this.#isUndo({ old, next }))))
+          continue;
         const where = await this.#whereDataIs(old, before);
         if (where === undefined) continue;
         const isAsked = after.spec.services[next]?.startsEmpty === true;
+        const original = originalNameOf(before.spec, old);
         const advice = isAsked
-          ? `To delete it: shoal service purge ${old}`
-          : `To keep using it, keep the name ${old}. For a new service, add "startsEmpty: true" to ${next}`;
+          ? `To delete it: shoal service purge ${original}`
+          : `For a rename that keeps it, give ${next} "originalName: ${original}". For a new service, give it "startsEmpty: true"`;
         (isAsked ? asked : refused).set(`${old} ${next}`, {
           message: `services.${next}: it replaces ${old}, and ${isAsked ? 'starts' : 'would start'} empty. The data of ${old} stays ${where}. ${advice}`,
           path: `/services/${next}`,
@@ -66,7 +74,23 @@ export class Replacements {
       }
     }
     if (refused.size > 0) throw problemsError([...refused.values()], 'service-replaced');
-    return [...asked.values()].map(formatProblem);
+    return [...[...asked.values()].map(formatProblem), ...this.#checkRenames(after, running.at(-1))];
+  }
+
+  /** Returns a line for each rename. A drain names a service, so the renamed one would get requests again. */
+  #checkRenames({ spec }: SpecContent, before: RevisionContent | undefined): string[] {
+    return [...renamesBetween(before?.spec ?? spec, spec)].map(([old, next]) => {
+      const node = this.#deps.drains.all().find(({ services }) => services.includes(old))?.node;
+      if (node === undefined)
+        return `It renames ${old} to ${next}, which keeps its data, release and backups`;
+      throw new ShoalError(
+        'service-rename-blocked',
+        `${old} can't be renamed while it is drained on ${node}`,
+        {
+          hint: `Undrain it first: shoal node undrain ${node} --service ${old}`,
+        },
+      );
+    });
   }
 
   /** Whether the last change of both was the opposite one, so that `next` returns to its own data. */
@@ -99,7 +123,7 @@ export class Replacements {
 
   /** The directory with a service's data; empty: it isn't known. Undefined: it has no data there. */
   async #dataOn(node: string, service: ManifestService): Promise<string | undefined> {
-    const { name, params, variables } = service;
+    const [name, { params, variables }] = [originalNameIn(service), service];
     const home = variables['home']?.replaceAll('{{ service.name }}', name) ?? '';
     const directory = home.includes('{') ? '' : home;
     if (kindOfService(service) !== 'application') return hasData(service) ? directory : undefined;

@@ -6,6 +6,7 @@ import {
   inScope,
   isRolloutEnded,
   listed,
+  originalNameOf,
   type PlanCreate,
   type RolloutView,
   runsOn,
@@ -55,6 +56,24 @@ export class Scopes {
     this.#deps = deps;
   }
 
+  /** The caller, whose scope has a renamed service under its present and its original name if it lists one of them. */
+  followingRenames<T extends Caller>(caller: T): T {
+    const { manifests, rollouts } = this.#deps;
+    const listed = caller.scope?.services;
+    if (listed === undefined) return caller;
+    const more = Object.entries(manifests.spec(rollouts.versions.wanted)?.services ?? {})
+      .map(([name, { originalName = name }]) => [name, originalName])
+      .filter((names) => names.some((name) => listed.includes(name)));
+    const services = [...new Set([...listed, ...more.flat()])];
+    return services.length === listed.length ? caller : { ...caller, scope: { ...caller.scope, services } };
+  }
+
+  /** The other name under which a service is in a scope; its own, unless it was renamed. */
+  originalNameOf(service: string): string {
+    const { manifests, rollouts } = this.#deps;
+    return originalNameOf(manifests.spec(rollouts.versions.wanted) ?? noContent.spec, service);
+  }
+
   /** The nodes and services in the caller's scope. */
   reach(caller: Caller): ResolvedScope {
     const { nodes, manifests, rollouts } = this.#deps;
@@ -86,6 +105,7 @@ export class Scopes {
     const { scope } = caller;
     if (scope === undefined) return wanted.secrets;
     await this.#checkCreated(created, caller);
+    this.#checkOriginalNames(wanted, caller, await this.#content(base));
     const { vault } = this.#deps;
     const users = await this.#users('secret', scope);
     const current = [...new Set([...this.#current(), base])];
@@ -272,6 +292,16 @@ export class Scopes {
         certificateStore.list().map(({ name }) => name),
       ),
     };
+  }
+
+  /** An original name gives a service the data and the backups that have it. */
+  #checkOriginalNames({ spec }: RevisionContent, caller: Caller, before: RevisionContent): void {
+    for (const [name, { originalName = name }] of Object.entries(spec.services))
+      if (
+        originalName !== originalNameOf(before.spec, name) &&
+        !scopeListHas(caller.scope?.services, originalName)
+      )
+        throw outsideScope(caller, `the data of service ${originalName}`);
   }
 
   /** The rules of `secret.set` and `certificate.issue`. */

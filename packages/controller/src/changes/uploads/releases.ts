@@ -2,6 +2,7 @@ import {
   type BlueprintSet,
   type Loss,
   problemsError,
+  renamesBetween,
   type Scope,
   ShoalError,
   type Spec,
@@ -11,11 +12,13 @@ import {
   type UploadUse,
   uploadChecksum,
   uploadUses,
+  withRenamedKeys,
   type YamlDocument,
 } from '@shoal/common';
 import { type Caller, outsideScope } from '../../base/callers/outside-scope.js';
 import type { Rollouts } from '../../fleet/rollout/rollouts.js';
 import type { Manifests, RevisionContent } from '../../records/manifests/manifests.js';
+import { namedAsIn } from '../../records/manifests/renamed-content.js';
 import { leftRelease } from '../edits/left-release.js';
 import type { Subset } from '../edits/subset.js';
 import { noContent } from '../scopes/spec-effect.js';
@@ -44,6 +47,11 @@ export interface ReleaseRequest {
   readonly subset?: Subset | undefined;
 }
 
+/** The services under the names that they have in `spec`. */
+function renamed(services: Spec['services'], spec: Spec): Spec['services'] {
+  return withRenamedKeys(services, renamesBetween({ services }, spec));
+}
+
 /** Decides and checks which uploads the services of a spec run. */
 export class Releases {
   readonly #deps: ReleasesDeps;
@@ -61,7 +69,7 @@ export class Releases {
     { uploads = {}, author, scope, subset }: ReleaseRequest,
   ): Promise<{ document: YamlDocument; warnings: string[] }> {
     const { document, spec, blueprints } = written;
-    const services = subset?.base.spec.services ?? (await this.#services(scope));
+    const services = renamed(subset?.base.spec.services ?? (await this.#services(scope)), spec);
     const own = (await this.#deps.uploadCatalog.records()).filter(({ uploadedBy }) => uploadedBy === author);
     const { edits, warnings } = chooseReleases(spec, blueprints, {
       deployed: new Map(Object.entries(uploads)),
@@ -129,7 +137,7 @@ export class Releases {
     if (subset) return [];
     const losses: Loss[] = [];
     let history: ReadonlyMap<string, readonly number[]> | undefined;
-    for (const [name, before] of Object.entries(await this.#services(scope))) {
+    for (const [name, before] of Object.entries(renamed(await this.#services(scope), spec))) {
       const service = Object.hasOwn(spec.services, name) ? spec.services[name] : undefined;
       if (service === undefined || 'extends' in service || Object.hasOwn(uploads, name)) continue;
       const [current, next] = [releaseOf(before), releaseOf(service)];
@@ -153,7 +161,7 @@ export class Releases {
       ...Object.keys(wanted.spec.services).map((name) => this.#revisionOf(name)),
     ];
     const contents = await Promise.all([...new Set(revisions)].map((revision) => this.#content(revision)));
-    const current = new Set(contents.flatMap(uploadUses).map(keyOf));
+    const current = new Set(contents.flatMap((one) => uploadUses(namedAsIn(one, wanted.spec))).map(keyOf));
     return uploadUses(wanted).filter((use) => !current.has(keyOf(use)));
   }
 

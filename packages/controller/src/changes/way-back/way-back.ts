@@ -1,4 +1,4 @@
-import { type Loss, listed, ShoalError, type WayBackOptions } from '@shoal/common';
+import { type Loss, listed, ShoalError, type Spec, type WayBackOptions } from '@shoal/common';
 import type { Rollouts } from '../../fleet/rollout/rollouts.js';
 import type { Header } from '../../fleet/rollout/stored.js';
 import { lastMigration } from '../../fleet/tasks/decide-claim.js';
@@ -6,9 +6,11 @@ import { tasksIn } from '../../fleet/tasks/rollout-tasks.js';
 import type { RunRecord } from '../../fleet/tasks/run-record.js';
 import type { TaskRuns } from '../../fleet/tasks/task-runs.js';
 import type { Manifests, RevisionContent } from '../../records/manifests/manifests.js';
+import { namedAsIn } from '../../records/manifests/renamed-content.js';
 import type { RevisionRecord, Revisions } from '../../records/manifests/revisions.js';
 import type { Vault } from '../../records/vault/vault.js';
 import type { ServiceEdits } from '../edits/service-edits.js';
+import { noContent } from '../scopes/spec-effect.js';
 import { passedMigrations, releaseIn } from './passed-migrations.js';
 
 export interface WayBackDeps {
@@ -46,8 +48,10 @@ export class WayBack {
   async losses(target: RevisionContent, services: readonly string[], restores?: number): Promise<Loss[]> {
     const migrations: Loss[] = [];
     const runs = Map.groupBy(this.#deps.taskRuns.all(), (ofTask) => lastMigration(ofTask)?.service);
+    // The runs have today's names, and the rollout of a rename owns those too.
+    const named = runs.size === 0 ? target : namedAsIn(target, await this.#wantedSpec());
     for (const service of services.filter((name) => runs.has(name)))
-      migrations.push(...(await this.#migrations(service, target, runs.get(service) ?? [], restores)));
+      migrations.push(...(await this.#migrations(service, named, runs.get(service) ?? [], restores)));
     // A spec gets the newest values.
     return restores === undefined ? migrations : [...migrations, ...(await this.#oldSecrets(target))];
   }
@@ -77,6 +81,12 @@ export class WayBack {
         hint: `Nothing was changed. To go back anyway, add ${flags.join(' and ')}.${otherwise}`,
       },
     );
+  }
+
+  async #wantedSpec(): Promise<Spec> {
+    const { rollouts, manifests } = this.#deps;
+    const { wanted } = rollouts.versions;
+    return (wanted === 0 ? noContent : await manifests.content(wanted)).spec;
   }
 
   async #migrations(
@@ -112,7 +122,7 @@ export class WayBack {
     const older = found.flatMap(({ revision, status }) => (status === 'succeeded' ? revision : []));
     for (const revision of [rollouts.versions.goodOf(service), ...older]) {
       const record = await history.record(revision);
-      if (record && releaseIn(await manifests.content(revision), service) === release)
+      if (record && releaseIn(namedAsIn(await manifests.content(revision), target.spec), service) === release)
         return record.createdAt;
     }
     return undefined;

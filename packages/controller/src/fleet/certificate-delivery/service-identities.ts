@@ -1,4 +1,11 @@
-import { compareVersions, createNotice, listed, type Notice, usesPeerName } from '@shoal/common';
+import {
+  compareVersions,
+  createNotice,
+  listed,
+  type Notice,
+  originalNameIn,
+  usesPeerName,
+} from '@shoal/common';
 import type { Nodes } from '../nodes/nodes.js';
 import type { NodeNeeds } from './node-needs.js';
 
@@ -28,9 +35,9 @@ export class ServiceIdentities {
     this.#deps = deps;
   }
 
-  /** One for each replicated service of the node that has certificates. */
+  /** One for each replicated service of the node that has certificates, by its original name. */
   of(node: string): ServiceIdentity[] {
-    const services = Map.groupBy(this.#deps.needs.replicated(node), ({ name }) => name);
+    const services = Map.groupBy(this.#deps.needs.replicated(node), (one) => originalNameIn(one));
     return [...services].map(([service, versions]) => ({
       service,
       certificates: [...new Set(versions.flatMap((one) => one.certificates?.map(({ name }) => name) ?? []))],
@@ -47,7 +54,7 @@ export class ServiceIdentities {
       .flatMap(({ name: node }) =>
         needs
           .replicated(node)
-          .filter((one) => usesPeerName(one) && this.#lacksName(node, one.name))
+          .filter((one) => usesPeerName(one) && this.#lacksName(node, originalNameIn(one)))
           .map(({ name: service }) => ({ service, node })),
       );
     return [...Map.groupBy(waiting, ({ service }) => service)].map(([service, found]) => {

@@ -1,5 +1,6 @@
 import { compileTasks, type ManifestTask, memoizeByIdentity, type PlannedTask } from '@shoal/common';
 import type { Manifests, RevisionContent } from '../../records/manifests/manifests.js';
+import { namedAsIn } from '../../records/manifests/renamed-content.js';
 import { lastMigration } from './decide-claim.js';
 import type { TaskRuns } from './task-runs.js';
 
@@ -24,7 +25,8 @@ function newVersions(
   before: RevisionContent | undefined,
   after: RevisionContent,
 ): (PlannedTask & { readonly version: string })[] {
-  const old = before === undefined ? [] : tasksIn(before);
+  const earlier = before && namedAsIn(before, after.spec);
+  const old = earlier === undefined ? [] : tasksIn(earlier);
   return tasksIn(after).flatMap(({ service, name: task, version, oldVersionWorks }) => {
     if (
       version === undefined ||
@@ -35,7 +37,7 @@ function newVersions(
       service,
       task,
       version,
-      preventsUndo: !oldVersionWorks && Object.hasOwn(before?.spec.services ?? {}, service),
+      preventsUndo: !oldVersionWorks && Object.hasOwn(earlier?.spec.services ?? {}, service),
     };
   });
 }

@@ -2,6 +2,8 @@ import { parseRunTime, type TaskRunView } from '@shoal/common';
 
 /** A run as it is stored. The times that it adds are by the controller's clock, in ms since the epoch. */
 export interface RunRecord extends Omit<TaskRunView, 'doubled'> {
+  /** Of its service. Absent: that had its first name. */
+  readonly originalName?: string;
   /** When it got its result. */
   readonly notedAt: number;
   /** After this, it can't be running any more. */

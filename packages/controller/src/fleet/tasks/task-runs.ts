@@ -1,4 +1,4 @@
-import { SerialQueue } from '@shoal/common';
+import { originalNameOf, presentNameOf, SerialQueue, type Spec } from '@shoal/common';
 import { getJson, listJson, putJson } from '../../base/store/json.js';
 import { keys } from '../../base/store/keys.js';
 import type { Store, Write } from '../../base/store/store.js';
@@ -9,11 +9,14 @@ export class TaskRuns {
   /** Whoever decides by the runs, and then writes, does so in here. */
   readonly queue: SerialQueue = new SerialQueue();
   readonly #store: Store;
-  /** By `service/task`, and then by id. */
+  readonly #specs: () => readonly Spec[];
+  /** By `keyOf`, and then by id. */
   readonly #byTask = new Map<string, Map<string, RunRecord>>();
 
-  constructor(store: Store) {
+  /** `specs`: those in use, the wanted one first. They say what renamed services are called. */
+  constructor(store: Store, specs: () => readonly Spec[] = () => []) {
     this.#store = store;
+    this.#specs = specs;
   }
 
   async load(): Promise<void> {
@@ -23,12 +26,17 @@ export class TaskRuns {
 
   /** The runs of a task, newest first. */
   of(service: string, task: string): RunRecord[] {
-    return newestFirst(this.#byTask.get(`${service}/${task}`));
+    return newestFirst(this.#byTask.get(keyOf({ service: this.#originalName(service), task })));
   }
 
-  /** The same for each task that has runs, also for removed ones. */
+  /** The same for each task that has runs, also for removed ones. They have the present name of their service. */
   all(): RunRecord[][] {
-    return [...this.#byTask.values()].map(newestFirst);
+    const [wanted = { services: {} }] = this.#specs();
+    return [...this.#byTask.values()].map(newestFirst).map((runs) => {
+      const originalName = runs[0]?.originalName ?? runs[0]?.service ?? '';
+      const service = presentNameOf(wanted, originalName) ?? originalName;
+      return runs.map((run) => (run.service === service ? run : { ...run, service, originalName }));
+    });
   }
 
   get(id: string): RunRecord | undefined {
@@ -40,7 +48,9 @@ export class TaskRuns {
   }
 
   /** An empty `output` leaves the stored one. */
-  async put(run: RunRecord, output = ''): Promise<void> {
+  async put(given: RunRecord, output = ''): Promise<void> {
+    const { originalName = this.#originalName(given.service) } = given;
+    const run = originalName === given.service ? given : { ...given, originalName };
     const more = output === '' ? [] : [putJson(keys.taskOutput(run.id), output)];
     await this.#store.transact({ writes: [putJson(keys.taskRun(run.id), run), ...more] });
     this.#remember(run);
@@ -50,16 +60,29 @@ export class TaskRuns {
     if (runs.length === 0) return;
     const all = runs.flatMap(({ id }) => [keys.taskRun(id), keys.taskOutput(id)]);
     await this.#store.transact({ writes: all.map((key): Write => ({ type: 'delete', key })) });
-    for (const { service, task, id } of runs) {
-      const kept = this.#byTask.get(`${service}/${task}`);
-      if (kept?.delete(id) && kept.size === 0) this.#byTask.delete(`${service}/${task}`);
+    for (const run of runs) {
+      const kept = this.#byTask.get(keyOf(run));
+      if (kept?.delete(run.id) && kept.size === 0) this.#byTask.delete(keyOf(run));
     }
   }
 
+  #originalName(service: string): string {
+    const spec = this.#specs().find(({ services }) => Object.hasOwn(services, service));
+    return spec ? originalNameOf(spec, service) : service;
+  }
+
   #remember(run: RunRecord): void {
-    const key = `${run.service}/${run.task}`;
+    const key = keyOf(run);
     this.#byTask.set(key, (this.#byTask.get(key) ?? new Map()).set(run.id, run));
   }
+}
+
+function keyOf({
+  service,
+  originalName = service,
+  task,
+}: Pick<RunRecord, 'service' | 'originalName' | 'task'>): string {
+  return `${originalName}/${task}`;
 }
 
 function newestFirst(runs: ReadonlyMap<string, RunRecord> = new Map()): RunRecord[] {

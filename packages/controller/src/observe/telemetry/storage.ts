@@ -39,6 +39,8 @@ export interface ReceivedBlock {
 export interface LogQuery {
   readonly node?: string;
   readonly service?: string;
+  /** Lines with this name belong to `service` too. Default: it wasn't renamed. */
+  readonly originalName?: string;
   readonly source?: string;
   readonly search?: string;
   readonly grep?: string;

@@ -5,6 +5,7 @@ import {
   kindOfService,
   type ManifestService,
   messageOf,
+  originalNameIn,
   reachable,
 } from '@shoal/common';
 import { hasData, type NodeChange, touchedOn } from './after-end.js';
@@ -118,7 +119,8 @@ function databaseVariable({ params }: ManifestService): string | undefined {
 }
 
 /** Where the unit of an `app` may write, except for what ends with its process. */
-function lastingDirectories({ name, params }: ManifestService): string[] {
+function lastingDirectories(service: ManifestService): string[] {
+  const [name, { params }] = [originalNameIn(service), service];
   const { writablePaths = [], dataPaths = [], dataOf } = params;
   const data = [dataPaths].flat().length > 0 ? [dataDirectory(String(dataOf || name))] : [];
   return [`/var/lib/shoal-app/${name}`, ...data, ...[writablePaths].flat().map(String)];

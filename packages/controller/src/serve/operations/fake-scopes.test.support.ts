@@ -5,6 +5,8 @@ import { node } from './fake-views.test.support.js';
 /** Scopes in a cluster with one site, which allow all changes. */
 export const fakeScopes: AllOperationDeps['scopes'] = {
   reach: (caller) => new ResolvedScope(caller, { siteOf: () => node.site, runs: () => true }),
+  followingRenames: (caller) => caller,
+  originalNameOf: (service) => service,
   admit: async ({ secrets }) => secrets,
   settableSecrets: async (names) => names,
   checkBlueprint: async () => undefined,

@@ -31,11 +31,13 @@ function scopedContext<Deps extends CoreOperationDeps>(
   context: OperationContext<Deps>,
   scopeFeatures: ScopeFeatures<Deps>,
 ): OperationContext<Deps> {
-  const { parts, actor } = context;
-  if (actor.scope === undefined) return context;
+  const { parts } = context;
+  if (context.actor.scope === undefined) return context;
+  const actor = parts.scopes.followingRenames(context.actor);
   const reach = parts.scopes.reach(actor);
   return {
     ...context,
+    actor,
     parts: {
       ...parts,
       ...scopeFeatures(parts, reach),

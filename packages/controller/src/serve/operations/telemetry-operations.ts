@@ -20,6 +20,15 @@ async function refuseUnknownNode(
   }
 }
 
+/** A query for a renamed service also finds its lines from before. */
+function withOriginalName<T extends { readonly service?: string }>(
+  query: T,
+  { scopes }: Pick<CoreOperationDeps, 'scopes'>,
+): T {
+  const originalName = query.service && scopes.originalNameOf(query.service);
+  return !originalName || originalName === query.service ? query : { ...query, originalName };
+}
+
 function withNotes<T>(found: T, notes: readonly string[]): T {
   return notes.length === 0 ? found : { ...found, notes };
 }
@@ -30,7 +39,7 @@ async function* follow(
   signal: AbortSignal,
 ): AsyncGenerator<LogLine> {
   await refuseUnknownNode(query.node, deps);
-  yield* deps.logs.follow(query, signal);
+  yield* deps.logs.follow(withOriginalName(query, deps), signal);
 }
 
 /** Logs and metrics of the nodes. */
@@ -44,7 +53,7 @@ export const telemetryOperations: Rows<TelemetryOperations, CoreOperationDeps> =
       checkRange(input.since, input.until);
       await refuseUnknownNode(input.node, parts);
       return withNotes(
-        await parts.logs.search({ limit: 200, ...input }),
+        await parts.logs.search({ limit: 200, ...withOriginalName(input, parts) }),
         await parts.services.logNotes(input),
       );
     },
@@ -57,7 +66,10 @@ export const telemetryOperations: Rows<TelemetryOperations, CoreOperationDeps> =
     run: async (input, { parts }) => {
       checkRange(input.since, input.until);
       await refuseUnknownNode(input.node, parts);
-      return withNotes(await parts.logs.histogram(input), await parts.services.logNotes(input));
+      return withNotes(
+        await parts.logs.histogram(withOriginalName(input, parts)),
+        await parts.services.logNotes(input),
+      );
     },
   },
   'log.usage': {
@@ -67,7 +79,7 @@ export const telemetryOperations: Rows<TelemetryOperations, CoreOperationDeps> =
     http: { method: 'GET', path: '/logs/usage' },
     run: async (input, { parts }) => {
       await refuseUnknownNode(input.node, parts);
-      return parts.logs.usage(input);
+      return parts.logs.usage(withOriginalName(input, parts));
     },
   },
   'log.watch': {

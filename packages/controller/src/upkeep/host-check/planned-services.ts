@@ -18,7 +18,7 @@ export function plannedServices(
     const units = async (host: NodeWithAddress) =>
       blueprint.process.container === undefined
         ? [...(await unitsOf(name, service, blueprint, [host])).values()]
-        : [containerIdentifier(name)];
+        : [containerIdentifier(service.originalName ?? name)];
     return [{ name, service, units, ports: new SpecPorts(name, service, blueprint) }];
   });
   return (host) =>

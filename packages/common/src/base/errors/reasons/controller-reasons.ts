@@ -356,6 +356,8 @@ export const controllerReasons = {
   'apply-unconfirmed': 'conflict',
   /** A new service [replaces one with data](docs/guides/rename-service.md#replace-a-service), and would start empty. */
   'service-replaced': 'invalid_input',
+  /** The service can't be [renamed](docs/guides/rename-service.md) now, or not by a command. The message says why. */
+  'service-rename-blocked': 'failed_precondition',
   /** The last change isn't the one that runs, or nothing ran before it. */
   'undo-impossible': 'failed_precondition',
   /** The change would start an old version of a service on data that a task has migrated since. */

@@ -36,7 +36,7 @@ export function fitsNode(node: string, query: LogQuery): boolean {
 /** Whether a query includes the lines of a source. */
 export function fitsSource(service: string, source: string, query: PlainQuery): boolean {
   return (
-    (query.service ?? service) === service &&
+    ((query.service ?? service) === service || query.originalName === service) &&
     (query.source ?? source) === source &&
     (query.within?.services?.includes(service) ?? true)
   );
@@ -63,7 +63,10 @@ export function createLineFilter(query: PlainQuery, budgetMs?: number): LineFilt
     hasSource,
     takesAll:
       !hasSkip && [service, source, search, grep, services].every((condition) => condition === undefined),
-    words: [...hashesOf(`${service ?? ''} ${source ?? ''}`), ...(terms?.words ?? [])],
+    words: [
+      ...hashesOf(`${query.originalName ? '' : (service ?? '')} ${source ?? ''}`),
+      ...(terms?.words ?? []),
+    ],
     traces: (hasFields) => [...forPrefilter, ...(terms?.traces(hasFields) ?? [])],
     select(node, blocks, { since = 0, until = Number.POSITIVE_INFINITY } = query) {
       const found: PlacedLine[] = [];

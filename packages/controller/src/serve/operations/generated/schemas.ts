@@ -7941,6 +7941,13 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
           description: 'In this order. Without any, the spec is returned as it is.',
           maxItems: 1000,
         },
+        rename: {
+          type: 'object',
+          properties: { from: { type: 'string', maxLength: 63 }, to: { type: 'string', maxLength: 63 } },
+          required: ['from', 'to'],
+          additionalProperties: false,
+          description: 'Before the edits, rename a service, also in all references to it.',
+        },
         check: {
           type: 'boolean',
           description:
