@@ -1,3 +1,4 @@
+import { gzipSync } from 'node:zlib';
 import { createHash, randomBytes } from 'node:crypto';
 import type { Test } from 'tap';
 import { parse } from 'yaml';
@@ -5,7 +6,7 @@ import { checkLooks } from './looks.js';
 import { apply, field, joinFakeHosts, review, uploadBuild } from './recipe-story.js';
 import { button, logInFirst, runStory, type Story } from './story.js';
 
-const build = randomBytes(3_000_000);
+const build = gzipSync(randomBytes(3_000_000));
 const template = `\${HOME} {{ node.name }} <img src=x>`;
 const variables = `# Shop\nexport GREETING="${template}"\nSECRET_KEY=hush-one\nMOTTO=hush-two\nPORT=3000\n`;
 

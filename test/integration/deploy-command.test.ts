@@ -123,8 +123,15 @@ test('a site is deployed from a folder', { skip: needs('nginx') }, async (t) => 
     t.equal(await page(), 'two');
   });
 
+  await t.test('random bytes are no archive, whatever their name', async (t) => {
+    for (const ending of ['tar.gz', 'zip']) {
+      await writeFile(join(cwd, `random.${ending}`), randomBytes(2000).fill(0, 0, 1));
+      t.match(await said(`deploy site random.${ending}`), /^2: .*name ends with \.(tar\.gz|zip), but it isn't a (tar|zip) archive/);
+    }
+  });
+
   await t.test('a killed upload changes nothing, and can be repeated', async (t) => {
-    const content = randomBytes(60e6);
+    const content = randomBytes(60e6).fill('ustar', 257, 262);
     await writeFile(join(cwd, 'large.tar'), content);
     const { child } = run(t, cwd, 'deploy', 'site', 'large.tar');
     const partial = `${sha256(content)}.`;

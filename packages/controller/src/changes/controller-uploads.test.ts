@@ -14,7 +14,7 @@ const { signal } = new AbortController();
 const dayMs = 24 * 3_600_000;
 const directoryOf = ({ config }: RunningController): string => join(config.dataDir, 'uploads');
 
-/** Uploads a text as an archive, and returns its reference. */
+/** Uploads a text as an archive, and returns its reference. It is stored as it is, without a look at its content. */
 async function upload(
   { parts }: RunningController,
   service: string,
@@ -23,8 +23,8 @@ async function upload(
 ): Promise<string> {
   const file = { service, sha256: sha256(text), bytes: text.length };
   await parts.uploads.write({ ...file, data: Buffer.from(text).toString('base64') }, actor);
-  return (await parts.uploads.add({ ...file, name: `${service}.tgz` }, actor, new AbortController().signal))
-    .reference;
+  await parts.uploads.add({ ...file, name: service }, actor, new AbortController().signal);
+  return parts.uploads.record({ ...file, name: `${service}.tgz` }, actor);
 }
 
 /** A spec with `site` on n1 and `shop` on n2, with these parameters. */

@@ -1,3 +1,4 @@
+import { gzipSync } from 'node:zlib';
 import type { OperationOutput, RolloutView, ServiceSpec } from '@shoal/common';
 import { type ApplyResult, type OperationInput, sha256 } from '@shoal/common';
 import { until } from '@shoal/common/testing/until';
@@ -75,8 +76,9 @@ export async function cluster(t: Test, services?: object): Promise<TestCluster> 
       ),
     );
   const upload = async (service: string, name: string) => {
-    const one = { service, sha256: sha256(name), bytes: name.length };
-    await uploads.write({ ...one, data: btoa(name) }, admin);
+    const archive = gzipSync(name);
+    const one = { service, sha256: sha256(archive), bytes: archive.length };
+    await uploads.write({ ...one, data: archive.toString('base64') }, admin);
     return (await uploads.add({ ...one, name: `${name}.tgz` }, admin, new AbortController().signal))
       .reference;
   };

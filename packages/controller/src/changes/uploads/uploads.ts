@@ -1,3 +1,4 @@
+import { checkArchive } from './check-archive.js';
 import {
   defaultDownloadBytes,
   formatBytes,
@@ -54,7 +55,7 @@ export class Uploads {
     return { offset: await this.#deps.uploadReplicas.local.write({ ...transfer, offset, data }) };
   }
 
-  /** @throws ShoalError like `write` and `UploadFiles.commit` */
+  /** @throws ShoalError like `write`, `UploadFiles.commit` and `checkArchive` */
   async add(
     input: OperationInput<'upload.add'>,
     caller: Caller,
@@ -66,6 +67,7 @@ export class Uploads {
       await this.checkQuota(transfer, input.service, caller);
       await uploadReplicas.local.commit(transfer);
     }
+    checkArchive(input.name, (await this.read(input.sha256, 0)).data);
     const reference = await this.record(input, caller);
     const problems = await uploadReplicas.replicate([input.sha256], signal);
     return { reference, warnings: problems.map((problem) => `A controller has no copy yet. ${problem}`) };

@@ -344,6 +344,8 @@ export const controllerReasons = {
   'upload-incomplete': 'unavailable',
   /** The upload's size or checksum differs from the announced one. Upload it again. */
   'upload-damaged': 'invalid_input',
+  /** The upload's name ends like an archive's, but its content is something else. */
+  'upload-not-archive': 'invalid_input',
   /** The controller has no such upload. See `shoal upload ls`. */
   'upload-missing': 'not_found',
   /** The upload can't be removed, because a revision uses it. */
