@@ -1,5 +1,5 @@
-import { gzipSync } from 'node:zlib';
 import { createHash, randomBytes } from 'node:crypto';
+import { gzipSync } from 'node:zlib';
 import type { Test } from 'tap';
 import { parse } from 'yaml';
 import { checkLooks } from './looks.js';

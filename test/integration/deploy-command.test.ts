@@ -126,7 +126,10 @@ test('a site is deployed from a folder', { skip: needs('nginx') }, async (t) => 
   await t.test('random bytes are no archive, whatever their name', async (t) => {
     for (const ending of ['tar.gz', 'zip']) {
       await writeFile(join(cwd, `random.${ending}`), randomBytes(2000).fill(0, 0, 1));
-      t.match(await said(`deploy site random.${ending}`), /^2: .*name ends with \.(tar\.gz|zip), but it isn't a (tar|zip) archive/);
+      t.match(
+        await said(`deploy site random.${ending}`),
+        /^2: .*name ends with \.(tar\.gz|zip), but it isn't a (tar|zip) archive/,
+      );
     }
   });
 

@@ -328,7 +328,20 @@ export async function openCore(deps: CoreDeps, stops: ShutdownStack): Promise<Co
   const disclose = createDisclose({ vault, scopes, audit: createAuditLog(store), now });
   const archives = new ImageArchives(deps.repository);
   const imagePins = new ImagePins({ archives, ...config.images, proxy: config.proxy });
-  const resolver = new SpecResolver({ placer, imagePins, nodes, rollouts, manifests, disclose });
+  const history = new ReleaseHistory({ store, rollouts, manifests });
+  const secretHistory = new SecretHistory(revisions);
+  const serviceEdits = new ServiceEdits({ store, revisions, manifests, rollouts, nodes });
+  const wayBack = new WayBack({
+    serviceEdits,
+    history,
+    taskRuns,
+    rollouts,
+    revisions,
+    manifests,
+    vault,
+    secretHistory,
+  });
+  const resolver = new SpecResolver({ wayBack, placer, imagePins, nodes, rollouts, manifests, disclose });
   const uploadCatalog = new UploadCatalog({
     store,
     revisions,
@@ -339,7 +352,6 @@ export async function openCore(deps: CoreDeps, stops: ShutdownStack): Promise<Co
     resolver,
   });
   const releases = new Releases({ ...deps, uploadCatalog, manifests, rollouts });
-  const history = new ReleaseHistory({ store, rollouts, manifests });
   const checker = new SpecChecker({
     replacements: new Replacements({ nodes, drains, manifests, history }),
     clusterName: cluster.name,
@@ -356,8 +368,6 @@ export async function openCore(deps: CoreDeps, stops: ShutdownStack): Promise<Co
     releasedHashes: () => library.releasedHashes(),
     isKept: (blueprint) => apply.keepBlueprints && library.isBuiltin(blueprint),
   });
-  const serviceEdits = new ServiceEdits({ store, revisions, manifests, rollouts, nodes });
-  const wayBack = new WayBack({ serviceEdits, history, taskRuns, rollouts, revisions, manifests, vault });
   const planner = new SpecPlanner({
     portChanges,
     serviceEdits,
@@ -467,7 +477,7 @@ export async function openCore(deps: CoreDeps, stops: ShutdownStack): Promise<Co
     certificateStore,
     keySetStore,
     certificateDelivery,
-    secretHistory: new SecretHistory(revisions),
+    secretHistory,
     scopes,
     disclose,
     archives,

@@ -117,6 +117,25 @@ t.test('secrets from files are stored with the revision, and change only their s
   t.notMatch(audit, /ENC\[|second value/);
 });
 
+t.test('a file with a replaced value needs consent, also with a confirmation', async (t) => {
+  const { parts, call, apply } = await scene(t);
+  const [first, second] = [
+    { spec, ...files(firstValues) },
+    { spec, ...files(firstValues, secondValue) },
+  ];
+  await apply(first);
+  await apply(second);
+  t.match((await call('spec.plan', first)).losses, [{ kind: 'old-secret', text: /secret page/ }]);
+  await t.rejects(apply({ ...first, confirmed: true }), {
+    reason: 'secret-replaced',
+    message: /secret page/,
+  });
+  t.equal(parts.vault.reveal('page'), 'second value');
+  await apply({ ...first, oldSecrets: true });
+  t.equal(parts.vault.reveal('page'), 'first value');
+  t.match(await apply(first), { changed: false });
+});
+
 t.test('a value that was undone stays undone, and its revert touches no service', async (t) => {
   const { parts, apply, touched, failOnA } = await scene(t);
   const [good, bad] = [

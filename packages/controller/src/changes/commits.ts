@@ -15,7 +15,7 @@ import {
   type Spec,
   uploadUses,
 } from '@shoal/common';
-import type { Actor } from '../base/callers/actor.js';
+import { type Actor, byController } from '../base/callers/actor.js';
 import { putJson } from '../base/store/json.js';
 import { keys } from '../base/store/keys.js';
 import { allStaged } from '../base/store/staged.js';
@@ -86,7 +86,7 @@ export interface Change extends SpecText, Reach {
   readonly confirmed?: boolean;
   /** The author accepts that it reverts changes of others. */
   readonly allowReverts?: boolean;
-  /** Absent: it can't go back, or is a rollback that the controller makes. */
+  /** Default: its author accepts no way back. The controller's own changes aren't checked. */
   readonly wayBack?: WayBackRequest;
   readonly attached?: OpenedAttachments | undefined;
   readonly commit?: RevisionCommit;
@@ -166,7 +166,8 @@ export class Commits {
       return { revision: latest, changed: false, ...(warnings.length > 0 && { warnings }) };
     }
     const { reason, file, strategy, accept, isUndo, isUrgent } = input;
-    if (input.wayBack) await this.#deps.wayBack.check(decided, owned, input.wayBack);
+    if (actor !== byController && !input.isCorrection)
+      await this.#deps.wayBack.check(decided, owned, { ...input.wayBack, repeated: creation.repeated });
     // An author who names the base revision has seen the changes of others.
     const mayRevert = input.allowReverts === true || input.basedOn !== undefined;
     const losses = input.confirmed

@@ -13,7 +13,7 @@ import { keepSecrets, type Subset } from './edits/subset.js';
 import type { Scopes } from './scopes/scopes.js';
 
 export interface CreationsDeps {
-  readonly vault: Pick<Vault, 'newest' | 'value' | 'current' | 'versionWith' | 'stage'>;
+  readonly vault: Pick<Vault, 'newest' | 'value' | 'current' | 'versions' | 'versionWith' | 'stage'>;
   readonly secretsInUse: () => Promise<SecretsInUse>;
   readonly library: Pick<BlueprintLibrary, 'stage'>;
   readonly scopes: Pick<Scopes, 'settableSecrets'>;
@@ -40,6 +40,8 @@ export interface Creation {
   readonly secrets: readonly StoredValue[];
   /** The attached values that differ from the current or the newest ones. */
   readonly attached: readonly StoredValue[];
+  /** For those of them that the vault still has from earlier: the newest version with the same value. */
+  readonly repeated: Readonly<Record<string, string>>;
   readonly warnings: readonly string[];
   readonly certificates: readonly ClusterCertificate[];
   /**
@@ -91,6 +93,10 @@ export class Creations {
       const current = vault.current(name, inUse);
       return current !== vault.newest(name) || vault.versionWith(name, value, [current]) === undefined;
     });
+    const repeated = changed.flatMap(([name, value]) => {
+      const version = vault.versionWith(name, value, vault.versions(name).toReversed());
+      return version === undefined ? [] : [[name, version]];
+    });
     const fromFiles = vault.stage(new Map(changed), by, { inUse, isAttached: true });
     const isNew = (name: string): boolean => vault.newest(name) === undefined;
     const names = (create.secrets ?? []).filter((name) => isNew(name) && !given?.values.has(name));
@@ -115,6 +121,7 @@ export class Creations {
       created: { ...missing, secrets: written.secrets.filter(isNew) },
       secrets,
       attached: fromFiles.stored,
+      repeated: Object.fromEntries(repeated),
       warnings: given?.warnings ?? [],
       certificates: certificates.stored,
       versions(subset) {

@@ -3,7 +3,6 @@ import {
   type BlueprintSet,
   type EditedSpec,
   type HiddenNames,
-  type MigrationOptions,
   meantOrKnown,
   type OperationInput,
   type Placement,
@@ -14,6 +13,7 @@ import {
   ShoalError,
   type Spec,
   type SpecAttachments,
+  type WayBackOptions,
 } from '@shoal/common';
 import { type Actor, byController } from '../base/callers/actor.js';
 import { outsideScope } from '../base/callers/outside-scope.js';
@@ -82,7 +82,7 @@ export class SpecChanges {
   async apply(
     input: SpecAttachments &
       EditRequest &
-      MigrationOptions &
+      WayBackOptions &
       Pick<
         Change,
         | 'audited'
@@ -129,7 +129,10 @@ export class SpecChanges {
       const reverts = await releases.reverts(spec, checked.request);
       const images = subset ? keepImages(subset, spec, pins.images) : pins.images;
       const change = { ...input, spec: text, sent: input.spec, reverts, document, images, attached, subset };
-      const wayBack = { pastMigrations: input.pastMigrations === true };
+      const wayBack = {
+        pastMigrations: input.pastMigrations === true,
+        oldSecrets: input.oldSecrets === true,
+      };
       return withWarnings(await commits.commit({ ...change, wayBack }, spec, blueprints, actor), [
         ...checked.warnings,
         ...pins.warnings,

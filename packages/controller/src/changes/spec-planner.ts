@@ -167,7 +167,7 @@ export class SpecPlanner {
     const losses = [
       ...(await this.#deps.losses.of(content, actor.name, subset && [...subset.services, ...owned])),
       ...(await releases.reverts(spec, request)),
-      ...(await this.#deps.wayBack.losses(content, owned)),
+      ...(await this.#deps.wayBack.losses(content, owned, { repeated: creation.repeated })),
     ];
     const forSecrets = await planSecrets(
       creation.spec,

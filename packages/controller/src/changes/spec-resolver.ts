@@ -25,24 +25,20 @@ import { asWritten, type Manifests, type RevisionContent } from '../records/mani
 import { namedAsIn } from '../records/manifests/renamed-content.js';
 import type { Disclose } from '../records/vault/disclosure.js';
 import type { StoredValue } from '../records/vault/vault.js';
-import {
-  type Downgrade,
-  type DowngradeDeps,
-  downgradeError,
-  downgradesIn,
-  downgradeWarning,
-} from './edits/downgrades.js';
-import { keepImages, type Subset, withExtenders } from './edits/subset.js';
+import { keepImages, type Subset } from './edits/subset.js';
 import type { ImagePins } from './images/image-pins.js';
 import type { Placer } from './placement/placer.js';
 import { withFuturePlaces } from './scopes/spec-effect.js';
 import type { SpecText } from './spec-checker.js';
+import { downgradeWarning } from './way-back/unfinished-migrations.js';
+import type { WayBack } from './way-back/way-back.js';
 
 export interface SpecResolverDeps {
   readonly placer: Pick<Placer, 'place'>;
   readonly imagePins: Pick<ImagePins, 'pin'>;
   readonly nodes: Pick<Nodes, 'places' | 'addressedPlaces' | 'facts'>;
-  readonly rollouts: Pick<Rollouts, 'versions' | 'ownership'> & DowngradeDeps['rollouts'];
+  readonly rollouts: Pick<Rollouts, 'versions' | 'ownership'>;
+  readonly wayBack: Pick<WayBack, 'unasked'>;
   readonly manifests: Pick<Manifests, 'content'>;
   readonly disclose: Disclose;
 }
@@ -71,7 +67,7 @@ export interface Reach {
   readonly subset?: Subset | undefined;
   /** Default: the services of `subset`, unless that comes with a whole spec. */
   readonly only?: readonly string[];
-  /** The services that may return to their version from before a migration. Default: those in `uploads`. */
+  /** The services that it doesn't leave alone after a failed migration: see `WayBack.unasked`. Default: those in `uploads`. */
   readonly downgrades?: readonly string[] | 'all';
   /** References, by service. */
   readonly uploads?: Readonly<Record<string, string>>;
@@ -174,45 +170,24 @@ export class SpecResolver {
 
   /**
    * A whole spec takes along what failed rollouts have left, but not outside its author's scope, not for held services,
-   * and not if an old version would start on migrated data.
-   * @throws ShoalError `release-migrated` if the change itself would start one
+   * and not if an old version would start on migrated data. If the change itself would start one, `WayBack.check` stops it.
    */
   async ownership(content: RevisionContent, scope: Scope | undefined, reach: Reach): Promise<Ownership> {
     const { rollouts } = this.#deps;
     const { subset, updates, only = updates ?? (subset?.held ? undefined : subset?.services) } = reach;
     const all = await rollouts.ownership(content, only);
-    const downgrades = await this.#downgrades(content, all, reach);
+    const { uploads = {}, downgrades: asked = Object.keys(uploads) } = reach;
+    const downgrades =
+      asked === 'all' ? [] : await this.#deps.wayBack.unasked(content, all, asked, subset !== undefined);
     const foreign = this.foreign(asWritten(content), scope);
     const isOwn = (name: string): boolean =>
       scopeListHas(scope?.services, name) && !foreign.has(name) && !subset?.held?.includes(name);
     const own = all.filter((name) => isOwn(name) && !downgrades.some(({ service }) => service === name));
     const owned = only || own.length === all.length ? all : await rollouts.ownership(content, own);
-    const started = downgrades.find(({ service }) => owned.includes(service));
-    if (started) throw downgradeError(started);
-    const warnings = new Set(downgrades.filter(({ service }) => isOwn(service)).map(downgradeWarning));
-    return { owned, only: owned.length === all.length ? only : owned, warnings: [...warnings] };
-  }
-
-  /** The downgrades of these services that the author hasn't asked for. */
-  async #downgrades(
-    content: RevisionContent,
-    services: readonly string[],
-    { subset, uploads = {}, downgrades = Object.keys(uploads) }: Reach,
-  ): Promise<Downgrade[]> {
-    if (downgrades === 'all') return [];
-    const { rollouts, manifests } = this.#deps;
-    const allowed = withExtenders(downgrades, content.spec);
-    const others = services.filter((name) => !allowed.includes(name));
-    const found = await downgradesIn(content, others, this.#deps);
-    if (subset || found.length === 0) return found;
-    // A spec asks for them if it only reverts the refused change in the newest revision.
-    const inNewest = await downgradesIn(
-      await manifests.content(rollouts.versions.latest),
-      others,
-      this.#deps,
+    const warnings = new Set(
+      downgrades.filter(({ service }) => isOwn(service) && !owned.includes(service)).map(downgradeWarning),
     );
-    const isRevert = services.every((name) => found.some(({ rollout }) => rollout.services.includes(name)));
-    return isRevert ? found.filter((one) => inNewest.some(({ service }) => service === one.service)) : found;
+    return { owned, only: owned.length === all.length ? only : owned, warnings: [...warnings] };
   }
 
   /** `images`, but with the current pins for services that reach beyond the author's scope. */

@@ -5,7 +5,7 @@ import t, { type Test } from 'tap';
 import type { Actor } from '../base/callers/actor.js';
 import { admin, agents, blueprint, ended, fixture, specOf, start } from '../controller.test.support.js';
 import { keyFile, writeKey } from '../records/vault/sealing-key.js';
-import { firstValues, sealingKey } from '../records/vault/sops.test.support.js';
+import { firstValues, sealingKey, secondValue } from '../records/vault/sops.test.support.js';
 import { callerOf } from '../safety.test.support.js';
 import { following, settled } from './git/git.test.support.js';
 import { serve } from './images/image-pins.test.support.js';
@@ -42,6 +42,22 @@ t.test('a commit that waits for a person reaches no registry, and uses no secret
   await call(admin, 'git.approve', { commit });
   t.equal((await settled(controller)).waiting?.reason, 'refused');
   t.ok(requests.includes('u:of the database'), 'after the approval, the registry is asked');
+});
+
+t.test('a reverted SOPS file waits for a person before it brings back a value', { skip }, async (t) => {
+  const directory = fixture(t);
+  await mkdir(join(directory, 'data'), { mode: 0o700 });
+  await writeKey(join(directory, 'data', keyFile), sealingKey);
+  const files = { 'cluster.yaml': specOf('{ secret: page }'), 'secrets.sops.yaml': firstValues };
+  const { controller, work } = await following(t, files, {}, directory);
+  work.commit('Replace the value', { 'secrets.sops.yaml': secondValue });
+  t.equal((await settled(controller)).waiting, null);
+  const commit = work.commit('Revert', { 'secrets.sops.yaml': firstValues });
+  t.match((await settled(controller)).waiting, { reason: 'old-secret', text: /value of the secret page/ });
+  t.equal(controller.parts.vault.reveal('page'), 'second value');
+  await callerOf(controller)(admin, 'git.approve', { commit });
+  t.equal((await settled(controller)).waiting, null);
+  t.equal(controller.parts.vault.reveal('page'), 'first value');
 });
 
 t.test('a viewer can preview a spec, which uses no secret, and can neither plan nor apply it', async (t) => {

@@ -1,4 +1,4 @@
-import { type OperationInput, type Plan, ShoalError } from '@shoal/common';
+import { type Loss, type OperationInput, type Plan, ShoalError } from '@shoal/common';
 import type { ControllerClient } from '../../client/client.js';
 import type { CommandContext } from '../../terminal/context.js';
 import { confirm } from '../../terminal/output/confirm.js';
@@ -56,7 +56,11 @@ export async function reviewChange(
     ).trimEnd(),
   );
   if (!yes) await confirm('Apply anyway?');
-  const goesBack = !yes && losses.some(({ kind }) => kind === 'migration') && { pastMigrations: true };
+  const isAccepted = (kind: Loss['kind']): boolean => !yes && losses.some((loss) => loss.kind === kind);
+  const goesBack = {
+    ...(isAccepted('migration') && { pastMigrations: true }),
+    ...(isAccepted('old-secret') && { oldSecrets: true }),
+  };
   // The answer doesn't cover a revision that someone commits meanwhile. The controller checks that for an edit.
   return { ...change, ...goesBack, confirmed: true, ...(!change.editOf && { basedOn: plan.basedOn }) };
 }

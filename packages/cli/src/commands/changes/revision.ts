@@ -17,7 +17,7 @@ import { localTime, type Palette, printable } from '../../terminal/output/text.j
 import { followApplied } from './applied.js';
 import { commitOnce } from './commit-once.js';
 import { refuseIfFollowingGit } from './followed-git.js';
-import { goBack, pastMigrationsOption, type WayBackFlags } from './way-back.js';
+import { goBack, oldSecretsOption, pastMigrationsOption, type WayBackFlags } from './way-back.js';
 
 function revisionTable(revisions: readonly RevisionView[]): string {
   return formatTable(revisions, [
@@ -118,7 +118,7 @@ export function withRestoreOptions(command: Command): Command {
     .option('--based-on <revision>', 'Fail if another revision was committed after this one', positiveInteger)
     .addOption(strategyOption())
     .addOption(pastMigrationsOption())
-    .option('--old-secrets', 'Also bring back values of secrets that have been replaced since')
+    .addOption(oldSecretsOption())
     .option(
       '--pause-git',
       'Restore a single service even though the cluster follows a Git branch. New commits then wait until you run "shoal git resume"',

@@ -14,7 +14,7 @@ import { rolloutTimeoutOption } from '../fleet/follow-rollout.js';
 import { followApplied } from './applied.js';
 import { applyOnce } from './commit-once.js';
 import { reviewChange } from './review-change.js';
-import { pastMigrationsOption } from './way-back.js';
+import { oldSecretsOption, pastMigrationsOption } from './way-back.js';
 
 /** Time limit for a dry run, which waits for all nodes, in ms. */
 const dryRunTimeoutMs = 180_000;
@@ -85,6 +85,7 @@ export interface ApplyFlags {
   readonly allowReverts?: boolean;
   readonly pastMigrations?: boolean;
   readonly breakOldRelease?: boolean;
+  readonly oldSecrets?: boolean;
   readonly detach?: boolean;
   readonly wait?: boolean;
   readonly accept?: readonly string[];
@@ -117,6 +118,7 @@ export function applySpec(
     ...(flags.reason === undefined ? {} : { reason: flags.reason }),
     ...(flags.basedOn === undefined ? {} : { basedOn: flags.basedOn }),
     ...(flags.allowReverts && { allowReverts: true }),
+    ...(flags.oldSecrets && { oldSecrets: true }),
     ...(flags.pastMigrations && { pastMigrations: true }),
     ...(flags.strategy === undefined ? {} : { strategy: flags.strategy }),
     ...(flags.accept === undefined ? {} : { accept: flags.accept }),
@@ -171,6 +173,7 @@ export function withApplyOptions(command: Command): Command {
         "Run a migration even if its trial shows that the old release doesn't work afterwards",
       ).conflicts('detach'),
     )
+    .addOption(oldSecretsOption())
     .addOption(strategyOption())
     .option(
       '--accept <path>',

@@ -16,6 +16,10 @@ export function pastMigrationsOption(): Option {
   );
 }
 
+export function oldSecretsOption(): Option {
+  return new Option('--old-secrets', 'Also bring back values of secrets that have been replaced since');
+}
+
 /** Sends a restore. If the controller stops it before a migration or an old secret, a person on a terminal is asked. */
 export async function goBack<T>(
   context: CommandContext,

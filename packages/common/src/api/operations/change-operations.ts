@@ -7,15 +7,7 @@ import type {
   RevisionDiff,
   RevisionView,
 } from '../views/revision-views.js';
-import type {
-  CommitOptions,
-  ListLimit,
-  MigrationOptions,
-  Name,
-  NodeNames,
-  RevisionNumber,
-  WayBackOptions,
-} from './inputs.js';
+import type { CommitOptions, ListLimit, Name, NodeNames, RevisionNumber, WayBackOptions } from './inputs.js';
 
 /** @maxLength 500 @pattern ^/[!-~]*$ */
 type UrlPath = string;
@@ -124,7 +116,7 @@ export interface ChangeOperations {
   'spec.apply': {
     input: SpecInput &
       CommitOptions &
-      MigrationOptions & {
+      WayBackOptions & {
         /** Apply it even if it removes running services or reverts changes of others. */
         confirmed?: boolean;
         /** Apply it even if it reverts changes of others. Removing services still needs `confirmed`. */

@@ -41,7 +41,7 @@ export type MigrationOptions = {
   pastMigrations?: boolean;
 };
 
-/** What an undo or a restore accepts. */
+/** What an undo, a restore or a spec with encrypted files accepts. */
 export type WayBackOptions = MigrationOptions & {
   /** Bring back values of secrets that have been replaced since. */
   oldSecrets?: boolean;

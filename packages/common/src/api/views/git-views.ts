@@ -24,7 +24,7 @@ export interface WaitingCommit {
   /**
    * - `busy`: it is applied by itself, as soon as that is possible.
    * - `paused`: it needs `git.resume`.
-   * - `removal`, `force-push`, `review` (the source is a viewer): it needs `git.approve`.
+   * - `removal`, `old-secret`, `force-push`, `review` (the source is a viewer): it needs `git.approve`.
    * - `failed` (also: undone), `refused`: it needs a new commit, or `git.retry`.
    * - `invalid`, `unsigned`: it needs a new commit.
    */
@@ -32,6 +32,7 @@ export interface WaitingCommit {
     | 'busy'
     | 'paused'
     | 'removal'
+    | 'old-secret'
     | 'force-push'
     | 'review'
     | 'failed'

@@ -61,6 +61,7 @@ const reasons: Readonly<
   busy: { tone: 'busy', title: 'It will be rolled out next' },
   paused: { tone: 'warn', title: 'It waits until following is resumed' },
   removal: approval,
+  'old-secret': approval,
   'force-push': approval,
   review: approval,
   failed: { tone: 'bad', title: 'Push a fix or a revert, or retry it', action: 'Retry' },

@@ -81,7 +81,7 @@ function obstacles({ progress, candidate, rollingOut, skipped = [] }: Facts, con
   if (
     'reason' in known &&
     earlier?.id === candidate.commit.id &&
-    ['refused', 'removal', 'force-push', 'review'].includes(known.reason)
+    ['refused', 'removal', 'old-secret', 'force-push', 'review'].includes(known.reason)
   )
     found.push(known);
   const last = progress.attempts.at(-1);

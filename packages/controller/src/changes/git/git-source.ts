@@ -152,7 +152,7 @@ export class GitSource {
       const refuse = (text: string) =>
         new ShoalError('git-commit-not-waiting', text, { hint: 'See what waits, and why: shoal git status' });
       if (!waiting?.commit.id.startsWith(id)) throw refuse(`Commit ${id} isn't the one that waits`);
-      if (!['removal', 'force-push', 'review', 'busy'].includes(waiting.reason))
+      if (!['removal', 'old-secret', 'force-push', 'review', 'busy'].includes(waiting.reason))
         throw refuse(`Approval doesn't help commit ${id}. ${waiting.text}`);
       return withApproval(progress, waiting.commit.id, waiting.reason);
     });

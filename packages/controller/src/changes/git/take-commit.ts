@@ -141,6 +141,9 @@ async function act(
     return result === 'stored' || 'attempts' in result ? result : wait(result);
   } catch (thrown) {
     if (!ShoalError.is(thrown)) throw thrown;
+    // A preview decrypts nothing, so only the commit finds this.
+    if (thrown.reason === 'secret-replaced')
+      return wait({ reason: 'old-secret', text: thrown.message.replace(/\.$/, '') });
     const isTransient = transientErrors.includes(thrown.reason) || transientErrors.includes(thrown.code);
     return wait(
       obstacleOf(
@@ -221,6 +224,7 @@ async function planAndApply(
       basedOn: progress.seen,
       confirmed: true,
       pastMigrations: plan.losses?.some(({ kind }) => kind === 'migration') ?? false,
+      oldSecrets: despite?.includes('old-secret') ?? false,
       together(number, services) {
         // Secrets, blueprints and images can change a service whose text is the same.
         const busy = revisionInTheWay(facts.seen, services);

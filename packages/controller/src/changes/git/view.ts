@@ -121,6 +121,7 @@ function waitingNotice({ commit, reason, text }: WaitingCommit, behind: readonly
   const retry = action('retry', 'Push a fix or a revert, or try it again');
   const actions: Partial<Record<WaitingCommit['reason'], NoticeAction>> = {
     removal: approve,
+    'old-secret': approve,
     'force-push': approve,
     review: approve,
     busy: { ...approve, text: 'Wait, or let it replace a rollout in progress', link: null },

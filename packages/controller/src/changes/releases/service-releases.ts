@@ -105,7 +105,7 @@ export class ServiceReleases {
     const { serviceEdits, wayBack } = this.#deps;
     const { restored, source } = await this.#prepare(input.service, await this.#target(input, actor), actor);
     const { content, subset, warnings } = restored;
-    const losses = await wayBack.losses(content, subset.services, source);
+    const losses = await wayBack.losses(content, subset.services, { restores: source });
     const textsOf = (kind: Loss['kind']) => losses.flatMap((loss) => (loss.kind === kind ? loss.text : []));
     const changes = differences(await serviceEdits.lastReleases(subset.services), content);
     const [migrations, oldSecrets] = [textsOf('migration'), textsOf('old-secret')];

@@ -1,4 +1,3 @@
-import { checkArchive } from './check-archive.js';
 import {
   defaultDownloadBytes,
   formatBytes,
@@ -16,6 +15,7 @@ import { type Caller, outsideScope } from '../../base/callers/outside-scope.js';
 import { putJson } from '../../base/store/json.js';
 import type { Store } from '../../base/store/store.js';
 import { type UploadCatalog, type UploadRecord, uploadKey } from './catalog.js';
+import { checkArchive } from './check-archive.js';
 import { quotaError, type Share, unfinishedBytes } from './quota.js';
 import type { UploadReplicas } from './replicas.js';
 import type { UploadSettings } from './settings.js';

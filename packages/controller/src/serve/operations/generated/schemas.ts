@@ -708,6 +708,7 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
           'busy',
           'paused',
           'removal',
+          'old-secret',
           'force-push',
           'review',
           'failed',
@@ -716,7 +717,7 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
           'unsigned',
         ],
         description:
-          '- `busy`: it is applied by itself, as soon as that is possible. - `paused`: it needs `git.resume`. - `removal`, `force-push`, `review` (the source is a viewer): it needs `git.approve`. - `failed` (also: undone), `refused`: it needs a new commit, or `git.retry`. - `invalid`, `unsigned`: it needs a new commit.',
+          '- `busy`: it is applied by itself, as soon as that is possible. - `paused`: it needs `git.resume`. - `removal`, `old-secret`, `force-push`, `review` (the source is a viewer): it needs `git.approve`. - `failed` (also: undone), `refused`: it needs a new commit, or `git.retry`. - `invalid`, `unsigned`: it needs a new commit.',
       },
       text: { type: 'string', description: 'For people, without a final full stop.' },
       problems: {
@@ -8229,6 +8230,10 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
         pastMigrations: {
           type: 'boolean',
           description: "Start an earlier release even if a task has migrated the service's data since.",
+        },
+        oldSecrets: {
+          type: 'boolean',
+          description: 'Bring back values of secrets that have been replaced since.',
         },
         confirmed: {
           type: 'boolean',

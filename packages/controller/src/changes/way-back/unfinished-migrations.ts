@@ -1,4 +1,4 @@
-import { ShoalError } from '@shoal/common';
+import type { Loss } from '@shoal/common';
 import type { Rollouts } from '../../fleet/rollout/rollouts.js';
 import type { RolloutState } from '../../fleet/rollout/state.js';
 import { tasksIn } from '../../fleet/tasks/rollout-tasks.js';
@@ -57,15 +57,10 @@ async function formerOwner(
   return undefined;
 }
 
-/** The error for a change that can't leave the service alone. */
-export function downgradeError({ migrated, rollout }: Downgrade): ShoalError {
-  return new ShoalError(
-    'release-migrated',
-    `This change would start the old version of ${migrated}, but revision ${rollout.revision} has migrated its data`,
-    {
-      hint: `Deploy a corrected release, or name one in this change. To return to the old version anyway: shoal undo ${migrated}`,
-    },
-  );
+/** For a change that can't leave the service alone. */
+export function downgradeLoss({ migrated, rollout }: Downgrade): Loss {
+  const text = `It starts the old version of ${migrated}, but revision ${rollout.revision} has migrated its data.`;
+  return { kind: 'migration', service: migrated, text };
 }
 
 /** The warning for a change that does leave it alone. */
