@@ -198,7 +198,8 @@ export class SpecChecker {
     await checkUnits({ spec, blueprints }, running, withSystemd, document);
     this.#checkCallers({ spec, blueprints }, document);
     await this.#checkImmutable({ spec, blueprints }, document);
-    checkMovedDatabases({ spec, blueprints }, this.#deps.rollouts.versions.goodContent, document);
+    const { goodContent } = this.#deps.rollouts.versions;
+    checkMovedDatabases({ spec, blueprints }, goodContent && namedAsIn(goodContent, spec), document);
     await checkPorts(spec, blueprints, nodes.addressedPlaces(), document);
     const isRunning = (name: string, node: NodePlace): boolean =>
       running.some(({ spec }) => runsOn(entryOf(spec.services, name) ?? { nodes: [] }, node));

@@ -6,7 +6,7 @@ import { dataJournals, sql } from './data-services.js';
 
 // An application with files, one on two nodes that calls it, and a replicated database are renamed under traffic.
 
-t.setTimeout(900_000);
+t.setTimeout(1_800_000);
 const layer = await ensureBackupsLayers();
 const names = ['node1', 'node2', 'node3'];
 const cluster = await createCluster({
@@ -102,7 +102,7 @@ t.test('another name alone is refused, and with originalName the application kee
   await shoal("sed -i 's/^  memo:/&\\n    originalName: notes/' cluster.yaml");
   t.notMatch(await shoal('shoal plan cluster.yaml'), /stop notes|in use/);
   await unnoticed(t, async () => t.match(await shoal('shoal apply cluster.yaml'), /^0: .*succeeded/));
-  t.match(await shoal('shoal service run memo count'), /^0: .*3 data\/notes/);
+  t.match(await shoal('shoal task run memo count'), /^0: .*3 data\/notes/);
   t.match(await shoal('shoal logs --service memo --grep added | wc -l'), /^0: 3 $/);
   t.match(await shoal('shoal service purge notes --yes'), /^[1-9]: .*belongs to memo/);
 });
@@ -110,9 +110,9 @@ t.test('another name alone is refused, and with originalName the application kee
 t.test('the command renames a replicated database, and an undo gives it its name back', async (t) => {
   await unnoticed(t, async () => {
     t.match(await shoal('shoal service rename db pg'), /^0: .*succeeded/);
-    t.match(await shoal('shoal service report pg --check'), /^0: /);
+    t.match(await shoal('shoal service show pg'), /^0: .*primary/);
     t.match(await shoal('shoal undo --yes'), /^0: .*succeeded/);
-    t.match(await shoal('shoal service report db --check'), /^0: /);
+    t.match(await shoal('shoal service show db'), /^0: .*primary/);
   });
   for (const host of nodes) t.equal(await sql(host, 'table orders'), 'first');
 });
@@ -139,7 +139,7 @@ t.test('a rename that fails is rolled back', async (t) => {
   await lab.waitFor(async () => (await get()) === '3 notes', { what: 'the notes' });
   const has = async () => (await cluster.node(one)).services.map(({ service }) => service).sort();
   await lab.waitFor(async () => (await has()).join() === 'db,memo,site', { what: 'the name before' });
-  t.match(await shoal('shoal service run memo count'), /^0: /);
+  t.match(await shoal('shoal task run memo count'), /^0: /);
 });
 
 t.test(

@@ -183,7 +183,7 @@ export interface WatchedProxy {
 
 /** An address of a caller's proxy, and where it leads. */
 export interface CallLink extends Omit<ManifestCall, 'path' | 'hostOnly' | 'isPortSet'> {
-  /** The service, and its port if the reference sets one. */
+  /** The service's original name, and its port if the reference sets one. */
   readonly name: string;
   readonly host: string;
 }

@@ -20,9 +20,8 @@ export const callsStatus = (caller: string): string =>
 /** Its address only depends on original names, so it is the same on all nodes and survives a change of the service's port. */
 export function linkOf(caller: Caller, call: ManifestCall): CallLink {
   const { path, hostOnly, isPortSet, bridged, ...options } = call;
-  const suffix = isPortSet ? `:${call.port}` : '';
-  const [name, original] = [call.service + suffix, originalNameIn(caller, call.service) + suffix];
-  const host = addressIn(bridged ? 247 : 127, `${callsUnit(originalNameIn(caller))} ${original}`);
+  const name = originalNameIn(caller, call.service) + (isPortSet ? `:${call.port}` : '');
+  const host = addressIn(bridged ? 247 : 127, `${callsUnit(originalNameIn(caller))} ${name}`);
   return { ...options, name, host, ...(bridged && { bridged }) };
 }
 
