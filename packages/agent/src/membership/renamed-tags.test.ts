@@ -4,7 +4,7 @@ import { type NodeFacts, nodeTags } from './tags.js';
 
 const factsWith = (name: string): NodeFacts => ({
   ...{ clusterId: 'c', site: 's', version: '1', tier: 'free', revision: 1 },
-  lease: { state: 'valid', leftMs: 1000 },
+  lease: { state: 'active', leftMs: 1000 },
   services: [{ name, health: 'healthy' }],
   ports: new Map([[name, 80]]),
   primaries: [{ name, since: 5000, generation: 2 }],

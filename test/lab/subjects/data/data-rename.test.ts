@@ -11,6 +11,7 @@ const layer = await ensureBackupsLayers();
 const names = ['node1', 'node2', 'node3'];
 const cluster = await createCluster({
   nodes: names,
+  containers: true,
   layers: Object.fromEntries(names.map((name) => [name, layer])),
 });
 const { lab, controller, nodes } = cluster;
@@ -68,6 +69,9 @@ const get = async (path = '/') => (await lab.fetch(`http://${three.address}${pat
 const units = ['shoal-app-notes', 'shoal-app-web', 'postgresql-db'];
 const processes = () => Promise.all(nodes.flatMap((host) => units.map((unit) => host.mainPid(unit))));
 
+const healthOf = (name: string) =>
+  Promise.all(nodes.map(async (host) => (await cluster.node(host)).services.find(({ service }) => service === name)?.health));
+
 /** No request fails, and no process restarts. */
 async function unnoticed(t: Test, work: () => Promise<unknown>): Promise<void> {
   const before = await processes();
@@ -110,9 +114,9 @@ t.test('another name alone is refused, and with originalName the application kee
 t.test('the command renames a replicated database, and an undo gives it its name back', async (t) => {
   await unnoticed(t, async () => {
     t.match(await shoal('shoal service rename db pg'), /^0: .*succeeded/);
-    t.match(await shoal('shoal service show pg'), /^0: .*primary/);
+    t.same(await healthOf('pg'), ['healthy', 'healthy', 'healthy']);
     t.match(await shoal('shoal undo --yes'), /^0: .*succeeded/);
-    t.match(await shoal('shoal service show db'), /^0: .*primary/);
+    t.same(await healthOf('db'), ['healthy', 'healthy', 'healthy']);
   });
   for (const host of nodes) t.equal(await sql(host, 'table orders'), 'first');
 });

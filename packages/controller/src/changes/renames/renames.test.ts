@@ -136,6 +136,13 @@ t.test('the original name stays taken, and its data stays safe', async (t) => {
   await t.rejects(c.call(admin, 'service.leftovers', { name: 'notes' }), /data of notes belongs to memo/);
 });
 
+t.test('a name that was given up again has no data to return to', async (t) => {
+  const c = await scene(t, { notes: app() });
+  await c.rename('notes', 'memo');
+  await c.rename('memo', 'notes');
+  await t.rejects(c.apply(specWith({ memo: app() }), { confirmed: true }), /would start empty/);
+});
+
 t.test('a count stays on its nodes', async (t) => {
   const c = await scene(t, { web: { ...site(['n3'], 81), count: 1 } });
   await c.done(c.set('web.nodes', 'all'));

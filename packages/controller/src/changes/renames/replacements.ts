@@ -1,4 +1,5 @@
-import {
+import { type RevisionRecord } from '../../records/manifests/revisions.js';
+import { parseSpecAsync, presentNameOf,
   dataDirectory,
   formatProblem,
   kindOfService,
@@ -28,7 +29,10 @@ export interface ReplacementsDeps {
   readonly drains: Pick<DrainRequests, 'all'>;
   readonly manifests: Pick<Manifests, 'compiler'>;
   /** See `ReleaseHistory`. */
-  readonly history: { page(service: string, limit: number): Promise<{ found: Header[] }> };
+  readonly history: {
+    page(service: string, limit: number): Promise<{ found: Header[] }>;
+    record(revision: number): Promise<RevisionRecord | undefined>;
+  };
 }
 
 /** How many of a service's rollouts are searched for its last success. */
@@ -57,7 +61,7 @@ export class Replacements {
     for (const before of running) {
       for (const { old, next } of findReplacements(before, after, running, places)) {
         // The scope's own refusal follows, and reveals nothing.
-        if (!scopeListHas(scope?.services, old) || (old !== next && (await this.#isUndo({ old, next }))))
+        if (!scopeListHas(scope?.services, old) || (old !== next && (await this.#isUndo({ old, next }, after.spec))))
           continue;
         const where = await this.#whereDataIs(old, before);
         if (where === undefined) continue;
@@ -93,14 +97,17 @@ export class Replacements {
     });
   }
 
-  /** Whether the last change of both was the opposite one, so that `next` returns to its own data. */
-  async #isUndo({ old, next }: Replacement): Promise<boolean> {
-    const { found } = await this.#deps.history.page(next, mostRollouts);
-    const removal = found.find(({ status }) => status === 'succeeded');
-    const { found: own } = await this.#deps.history.page(old, mostRollouts);
-    return (
-      removal !== undefined && removal.revision === own.find(({ status }) => status === 'succeeded')?.revision
-    );
+  /** Whether the last change of both was the opposite replacement, so that `next` returns to its own data. */
+  async #isUndo({ old, next }: Replacement, after: SpecContent['spec']): Promise<boolean> {
+    const { history } = this.#deps;
+    const lastSuccess = async (name: string): Promise<Header | undefined> =>
+      (await history.page(name, mostRollouts)).found.find(({ status }) => status === 'succeeded');
+    const change = await lastSuccess(next);
+    if (change === undefined || change.revision !== (await lastSuccess(old))?.revision) return false;
+    // It may have been a rename instead, which leaves no data under the other name.
+    const record = await history.record(change.from);
+    const earlier = record && (await parseSpecAsync(record.spec, record.file));
+    return earlier !== undefined && presentNameOf(earlier, originalNameOf(after, next)) === next;
   }
 
   /** Such as `on n1, in /var/lib/shoal-data/shop`. Undefined: it has no data. */
