@@ -502,7 +502,10 @@ export const subjects: readonly Subject[] = [
     [lab('engine/')],
   ),
   subject(
-    [controller('changes/renames/'), agent('converge/loop/rename-in-force. converge/model/renames. membership/renamed-tags.')],
+    [
+      controller('changes/renames/'),
+      agent('converge/loop/rename-in-force. converge/model/renames. membership/renamed-tags.'),
+    ],
     [lab('data/data-rename.')],
   ),
   subject(

@@ -22,7 +22,10 @@ t.test('a rename changes no tag', async (t) => {
 
 t.test('a node reads each tag about a renamed service under both names', async (t) => {
   const [old, next] = [nodeTags(factsWith('notes')), nodeTags(factsWith('memo'))];
-  const both = Object.entries(old).map(([tag, value]) => [tag, value === next[tag] ? value : `${value},${next[tag]}`]);
+  const both = Object.entries(old).map(([tag, value]) => [
+    tag,
+    value === next[tag] ? value : `${value},${next[tag]}`,
+  ]);
   const member = withPresentNames({ tags: old }, originals);
   t.strictSame(member.tags, Object.fromEntries(both));
   t.strictSame(withPresentNames(member, originals), member, 'also if it has saved them like that');

@@ -70,7 +70,11 @@ const units = ['shoal-app-notes', 'shoal-app-web', 'postgresql-db'];
 const processes = () => Promise.all(nodes.flatMap((host) => units.map((unit) => host.mainPid(unit))));
 
 const healthOf = (name: string) =>
-  Promise.all(nodes.map(async (host) => (await cluster.node(host)).services.find(({ service }) => service === name)?.health));
+  Promise.all(
+    nodes.map(
+      async (host) => (await cluster.node(host)).services.find(({ service }) => service === name)?.health,
+    ),
+  );
 
 /** No request fails, and no process restarts. */
 async function unnoticed(t: Test, work: () => Promise<unknown>): Promise<void> {

@@ -9,7 +9,9 @@ import {
   votersOf,
   type YamlDocument,
 } from '@shoal/common';
-import type { SpecWithBlueprints } from '../blueprint-changes.js';
+import type { RevisionContent } from '../../records/manifests/manifests.js';
+
+type SpecWithBlueprints = Pick<RevisionContent, 'spec' | 'blueprints'>;
 
 /**
  * Refuses a spec that leaves a database none of the nodes with its data, unless it says what to start with. `good`: what

@@ -1,5 +1,7 @@
 import { isMapping, kindOf, listed, type NodePlace, resolveParams, runsOn } from '@shoal/common';
-import type { SpecWithBlueprints } from '../blueprint-changes.js';
+import type { RevisionContent } from '../../records/manifests/manifests.js';
+
+type SpecWithBlueprints = Pick<RevisionContent, 'spec' | 'blueprints'>;
 
 /**
  * What a plan says about changed databases whose backups go to object storage from nodes with an HTTP proxy.

@@ -1,5 +1,4 @@
-import { type RevisionRecord } from '../../records/manifests/revisions.js';
-import { parseSpecAsync, presentNameOf,
+import {
   dataDirectory,
   formatProblem,
   kindOfService,
@@ -8,6 +7,8 @@ import { parseSpecAsync, presentNameOf,
   originalNameIn,
   originalNameOf,
   type Problem,
+  parseSpecAsync,
+  presentNameOf,
   problemsError,
   renamesBetween,
   type Scope,
@@ -22,6 +23,7 @@ import type { Header } from '../../fleet/rollout/stored.js';
 import { hasData } from '../../observe/watch/after-end.js';
 import type { Manifests, RevisionContent } from '../../records/manifests/manifests.js';
 import { entryAt } from '../../records/manifests/mixed-manifests.js';
+import type { RevisionRecord } from '../../records/manifests/revisions.js';
 import { findReplacements, type Replacement } from './find-replacements.js';
 
 export interface ReplacementsDeps {
@@ -61,7 +63,10 @@ export class Replacements {
     for (const before of running) {
       for (const { old, next } of findReplacements(before, after, running, places)) {
         // The scope's own refusal follows, and reveals nothing.
-        if (!scopeListHas(scope?.services, old) || (old !== next && (await this.#isUndo({ old, next }, after.spec))))
+        if (
+          !scopeListHas(scope?.services, old) ||
+          (old !== next && (await this.#isUndo({ old, next }, after.spec)))
+        )
           continue;
         const where = await this.#whereDataIs(old, before);
         if (where === undefined) continue;
