@@ -175,7 +175,9 @@ export class Caller {
       this.#haproxy?.kill('SIGUSR2');
       return runCommand(['true'], options);
     };
-    const current = () => ({ services: [{ name: this.name, calls: this.inForce }] });
+    const current = () => ({
+      services: [{ name: this.name, process: { service: this.name }, calls: this.inForce }],
+    });
     const state = Object.defineProperty({}, 'current', { get: current });
     return new CallProxies({
       host: { run, clock: systemClock, state },
