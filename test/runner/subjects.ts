@@ -506,7 +506,7 @@ export const subjects: readonly Subject[] = [
       controller('changes/renames/'),
       agent('converge/loop/rename-in-force. converge/model/renames. membership/renamed-tags.'),
     ],
-    [lab('data/data-rename.')],
+    [lab('data/data-rename-restore.')],
   ),
   subject(
     [

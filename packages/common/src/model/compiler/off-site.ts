@@ -46,7 +46,13 @@ export function withOffSite(
       const implied = kindOf(blueprint) === 'sql-database' ? forDatabase : forFiles;
       const key = { accessKeyId: offSite.accessKeyId, secretKey: storageKey ?? offSite.secretKey };
       const inBucket = (params: Params) =>
-        implied(originalNameOf(spec, name), params, offSite, { ...key, ...mapping(params['offSite']) }, blueprint);
+        implied(
+          originalNameOf(spec, name),
+          params,
+          offSite,
+          { ...key, ...mapping(params['offSite']) },
+          blueprint,
+        );
       const isGuarded = hasGuard && service.params?.['localData'] !== 'cache';
       changed[name] = isGuarded
         ? withGuard(service, (params) => mapping(inBucket(params)['offSite']))
