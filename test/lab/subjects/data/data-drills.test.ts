@@ -247,5 +247,5 @@ t.test('an application that fails on the restored data is an alert', async (t) =
     await said('shoal backup drill db'),
     /^5:.*db: failed: notes doesn't work on the restored data: it exited/s,
   );
-  await until('the alert', async () => (await said('shoal alerts')).includes('failed its restore drill'));
+  t.match(await said('shoal status'), 'The backup of db failed its restore drill');
 });
