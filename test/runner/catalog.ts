@@ -60,6 +60,18 @@ export function compiledPath(source: string): string {
 export const groups: ReadonlyMap<string, readonly string[]> = new Map([
   ['retire', ['test/lab/subjects/upgrade/upgrade-', 'test/integration/released', 'base/text/text.']],
   [
+    'restore',
+    [
+      'subjects/data/',
+      'postgresql/postgresql-restore-',
+      'operate/operate-restore.',
+      'containers/containers-volumes.',
+      'apps/apps-migration.',
+      'apps/apps-trials.',
+      'deploy/frameworks-rails.',
+    ],
+  ],
+  [
     'closed',
     [
       'subjects/firewall/',

@@ -1,4 +1,5 @@
 import {
+  type DataBackupView,
   type DrillView,
   drillAction,
   getOrAdd,
@@ -107,19 +108,27 @@ export class Drills {
 
   /** Starts a scheduled drill, unless the cluster is changing. */
   async runIfDue(): Promise<void> {
-    const { config, rollouts, backups, store, isPaused, now } = this.#deps;
+    const { config, rollouts, backups, dataCopies, store, isPaused, now } = this.#deps;
     if (isPaused() || this.#queued.size > 0 || rollouts.current.some(({ status }) => !isRolloutEnded(status)))
       return;
-    const services = rollouts.versions.goodContent?.spec.services;
+    const { destination, lastGoodAt } = backups.view();
+    const data = this.#dataBackups();
+    const unmanaged = new Set(data.flatMap(({ service, state }) => (state === 'unmanaged' ? service : [])));
+    const all = [
+      ...(destination === null ? [] : [{ service: null, lastAt: lastGoodAt }]),
+      ...this.#services(data),
+    ];
     for (const owner of this.#records.keys()) {
-      if (owner === null || services === undefined || this.#deps.dataCopies.action(owner, drillAction))
-        continue;
+      const isGone =
+        owner === null
+          ? destination === null
+          : !dataCopies.action(owner, drillAction) || unmanaged.has(owner);
+      if (!isGone) continue;
       await store.transact({ writes: [{ type: 'delete', key: keyOf(owner) }] });
       this.#records.delete(owner);
     }
     const { everyMs } = config.drills;
     if (everyMs === null) return;
-    const all = [{ service: null, lastAt: backups.view().lastGoodAt }, ...this.#services()];
     const [due] = all.filter(
       ({ service, lastAt }) =>
         lastAt !== null &&
@@ -131,11 +140,15 @@ export class Drills {
     if (!this.#stopping.signal.aborted) await this.runIfDue();
   }
 
-  /** The services whose backups can be restored into a copy. */
-  #services(): { readonly service: string; readonly lastAt: number | null }[] {
-    const { rollouts, nodes, stats, dataCopies, now } = this.#deps;
+  #dataBackups(): DataBackupView[] {
+    const { rollouts, nodes, stats, now } = this.#deps;
     const content = rollouts.versions.goodContent;
-    const all = content ? dataBackups(content, nodes.views(), stats.latest(), now()) : [];
+    return content ? dataBackups(content, nodes.views(), stats.latest(), now()) : [];
+  }
+
+  /** The services whose backups can be restored into a copy. */
+  #services(all: readonly DataBackupView[] = this.#dataBackups()): DataBackupView[] {
+    const { dataCopies } = this.#deps;
     return all.filter(
       ({ service, state }) => state !== 'unmanaged' && dataCopies.action(service, drillAction),
     );
