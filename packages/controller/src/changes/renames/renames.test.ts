@@ -143,9 +143,11 @@ t.test('a name that was given up again has no data to return to', async (t) => {
   await t.rejects(c.apply(specWith({ memo: app() }), { confirmed: true }), /would start empty/);
 });
 
-t.test('a count stays on its nodes', async (t) => {
+t.test('a count stays on its nodes, and a public port is no news', async (t) => {
   const c = await scene(t, { web: { ...site(['n3'], 81), count: 1 } });
   await c.done(c.set('web.nodes', 'all'));
+  const { spec } = await c.call(admin, 'spec.edit', { edits: [], rename: { from: 'web', to: 'site' } });
+  t.equal((await c.call(admin, 'spec.plan', { spec })).ports, undefined);
   await c.rename('web', 'site');
   t.same((await c.wanted()).placement, { site: ['n3'] });
 });

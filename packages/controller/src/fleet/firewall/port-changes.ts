@@ -8,9 +8,11 @@ import {
   policyKey,
   portRule,
   publicPortsOf,
+  renamesBetween,
   type ServiceAccess,
   type SpecContent,
   versionsIn,
+  withRenamedKeys,
 } from '@shoal/common';
 import type { Nodes } from '../nodes/nodes.js';
 import type { ClusterFirewall } from './cluster-firewall.js';
@@ -116,6 +118,12 @@ export class PortChanges {
     await firewall.settled();
     const places = nodes.addressedPlaces();
     const before = await compilePolicy(old, firewall.exposures, places);
-    return [before.policy, (await compilePolicy(wanted, before.exposures, places)).policy];
+    const renames = renamesBetween((running ?? next).spec, next.spec);
+    const after = await compilePolicy(wanted, withRenamedKeys(before.exposures, renames), places);
+    const services = before.policy.services.map((one) => ({
+      ...one,
+      name: renames.get(one.name) ?? one.name,
+    }));
+    return [{ ...before.policy, services }, after.policy];
   }
 }
