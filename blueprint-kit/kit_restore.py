@@ -54,7 +54,8 @@ def first_backup(
         raise Refused(
             f"{backups.service} had data, but this host has neither that nor a backup. "
             f"If {lost} is on a disk, mount it. "
-            f"Otherwise copy a backup to {backups.folder} and set restore: newest, "
+            f"Otherwise set restore: newest to restore a backup from off-site "
+            f"or one that you copy to {backups.folder}, "
             "or set restore: never to start empty"
         )
     return found[-1][2] if found else None

@@ -105,9 +105,10 @@ def is_prepared() -> bool:
     known = state()
     if not known.get("isPrepared") or known.get("restoring"):
         return False
-    return SETTINGS["holdsBackups"] or (
-        known.get("request") == REQUEST and not (MODE == "newest" and guard("lost"))
-    )
+    if SETTINGS["holdsBackups"]:
+        # Its backups may be lost with its data, so a change of `restore` looks for them again.
+        return known.get("request") == REQUEST or (MODE == "ask" and "request" not in known)
+    return known.get("request") == REQUEST and not (MODE == "newest" and guard("lost"))
 
 
 def must_look() -> bool:

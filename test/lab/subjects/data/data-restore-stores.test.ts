@@ -1,12 +1,19 @@
 import t from 'tap';
 import { createCluster } from '../../cluster/cluster.js';
+import { ensureInstalledLayer } from '../../cluster/installed-layer.js';
+import { procedure } from '../../cluster/procedure.js';
 import { ensureBackupsLayers } from './backups-layer.js';
+import { bucket, startBucket } from './bucket.js';
 import { createdFor, dataJournals, dataService, nodesText } from './data-services.js';
 
-// Redis, OpenLDAP and files without any setting for backups: their drills, full disks, and the loss of all their data.
+// Redis, OpenLDAP and files with their default backups: drills, full disks, a bucket, and the loss of all their data.
 
 const layer = await ensureBackupsLayers();
-const cluster = await createCluster({ nodes: ['one'], layers: { one: layer } });
+const cluster = await createCluster({
+  nodes: ['one'],
+  spares: ['store', 'new'],
+  layers: { one: layer, store: layer, new: await ensureInstalledLayer(['shoal', 'shoal-agent'], layer) },
+});
 const { lab } = cluster;
 const one = lab.host('one');
 t.teardown(async () => {
@@ -23,18 +30,19 @@ type Store = (typeof stores)[number];
 const commandOf = ({ name, blueprint }: Store) => `${blueprint}-${name}`;
 const diskOf = ({ blueprint }: Store) => `/var/lib/shoal-${blueprint}`;
 
-const spec = (params = '') => `cluster: shoal
+const spec = (params = '', chosen: readonly Store[] = stores) => `cluster: shoal
 rollout: { strategy: all-at-once, gate: { observe: 0s } }
 ${createdFor('')}
 services:
-${stores.map(({ name }) => dataService(name, 'one', params)).join('\n')}
+${chosen.map(({ name }) => dataService(name, 'one', params)).join('\n')}
 `;
+const offSite = `offSite: { url: "${bucket.url}", accessKeyId: ${bucket.accessKeyId}, secretKey: { secret: bucket-key } }`;
 const waitFor = (what: string, condition: () => Promise<unknown>) =>
   lab.waitFor(condition, { what, timeoutMs: 180_000, intervalMs: 2000 });
 
 /** The exit code, and the last line. */
 async function run(store: Store, words: string): Promise<string> {
-  const { code, stdout } = await one.exec(`${commandOf(store)} ${words} 2>&1`, { check: false });
+  const { code, stdout } = await one.exec(`${commandOf(store)} ${words} 2>&1`, { check: false, timeoutMs: 120_000 });
   return `${code}: ${stdout.trim().split('\n').at(-1)}`;
 }
 const backUp = async (store: Store) => (await run(store, 'backup')).replace(/^0: /, '');
@@ -94,10 +102,10 @@ await t.test(
 await t.test('backups and drills without room say so, and leave the disk its reserve', async (t) => {
   await one.exec(`set -e
     head -c 4M /dev/urandom > /srv/uploads/large
-    for n in $(seq 40); do redis-cache cli set large$n $(head -c 90K /dev/urandom | base64 -w 0); done
+    redis-cache cli eval "local t = {} for n = 1, 600000 do t[n] = string.format('%x', math.random(2^30)) end return redis.call('set', 'large', table.concat(t))" 0
     printf 'dn: cn=large,dc=example\\nobjectClass: person\\ncn: large\\nsn: large\\ndescription: ' > /root/large
     head -c 3M /dev/urandom | base64 -w 0 >> /root/large
-    openldap-ldap import /root/large`);
+    openldap-ldap import /root/large`, { timeoutMs: 120_000 });
   // The reserve is 20 MiB.
   const leave = (disk: string, mebibytes: number) =>
     one.exec(
@@ -122,6 +130,22 @@ await t.test('backups and drills without room say so, and leave the disk its res
   for (const store of stores) t.match(await run(store, 'backup'), /^0: /);
 });
 
+await t.test('with offSite, a drill restores what the bucket has', async (t) => {
+  await startBucket(lab);
+  await cluster.controller.exec('shoal secret set bucket-key', { input: bucket.secretKey });
+  await cluster.apply(`${spec()}${offSite}\n`, 'off-site');
+  for (const store of stores) {
+    const newest = await backUp(store);
+    await one.exec(`off-site-${store.name} backup && truncate -s -9 ${newest}`);
+    t.match(await run(store, 'drill'), restored);
+    await one.exec(`off-site-${store.name} backup`);
+    t.match(await run(store, 'drill'), /^1: The backup of .* can't be restored: .*damaged/);
+    await backUp(store);
+    await one.exec(`off-site-${store.name} backup`);
+  }
+  t.equal(await leftovers(), '');
+});
+
 await t.test('a copy that a power cut has left is removed at the next boot', async (t) => {
   for (const store of stores) await one.exec(`mkdir -p ${diskOf(store)}/${store.name}.drill/copy`);
   await one.exec('systemd-tmpfiles --remove --boot --prefix=/var/lib');
@@ -129,7 +153,7 @@ await t.test('a copy that a power cut has left is removed at the next boot', asy
 });
 
 await t.test(
-  'after the loss of data and backups, no store starts empty until the spec says so',
+  'after the loss of data and backups, no store starts empty, and each comes back from the bucket',
   async (t) => {
     await one.exec(`set -e
     systemctl stop ${stores.map(commandOf).join(' ')} 'redis-cache-*' '*-monitor.service'
@@ -146,7 +170,26 @@ await t.test(
         `1: ${store.name} had data, but this host has neither`,
       );
     await one.exec('rm -r /var/lib/shoal-files/share');
-    await cluster.apply(spec('restore: never'), 'start empty');
+    await cluster.apply(`${spec('restore: newest')}${offSite}\n`, 'restore');
+  t.match((await one.exec('redis-cache cli get order')).stdout, 'first');
+  t.match((await one.exec('openldap-ldap export -')).stdout, 'dn: ou=first,dc=example');
+  t.equal(await one.read('/srv/uploads/order'), 'first\n');
     for (const store of stores) t.match(await run(store, 'drill'), /^69: Backups are paused/);
   },
 );
+
+await t.test("a host that replaces theirs doesn't start them empty either", async (t) => {
+  await cluster.apply(spec(), 'no bucket');
+  await one.powerCut();
+  await cluster.shoal(['node', 'rm', 'one']);
+  const TOKEN = (await cluster.shoal(['token', 'create'])).stdout.trim();
+  const values = { 'web-1': 'one', 'controller.example': 'controller', TOKEN };
+  await lab.host('new').exec(procedure('Add the new host without SSH', values, 'guides/replace-host.md')('agent.yaml'));
+  await waitFor('a refusal', async () => /had data, but this host has neither/.test(await nodesText(cluster)));
+  // The first refusal ends a node's attempt, so each store is tried alone.
+  for (const store of stores) {
+    const { stdout, stderr } = await cluster.apply(spec('', [store]), store.name, { check: false });
+    t.match(stdout + stderr, `${store.name} had data, but this host has neither`);
+  }
+  await cluster.apply(spec('restore: never'), 'start empty');
+});
