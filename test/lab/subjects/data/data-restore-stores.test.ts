@@ -42,10 +42,14 @@ const waitFor = (what: string, condition: () => Promise<unknown>) =>
 
 /** The exit code, and the last line. */
 async function run(store: Store, words: string): Promise<string> {
-  const { code, stdout } = await one.exec(`${commandOf(store)} ${words} 2>&1`, { check: false, timeoutMs: 120_000 });
+  const { code, stdout } = await one.exec(`${commandOf(store)} ${words} 2>&1`, {
+    check: false,
+    timeoutMs: 120_000,
+  });
   return `${code}: ${stdout.trim().split('\n').at(-1)}`;
 }
 const backUp = async (store: Store) => (await run(store, 'backup')).replace(/^0: /, '');
+const copyOffSite = ({ name }: Store) => one.exec(`off-site-${name} backup`, { timeoutMs: 240_000 });
 const restored = /^0: Restored the backup of [\d-]{10}T[\d:]{8}Z in \d+\.\d s$/;
 const leftovers = async () => (await one.exec('find /var/lib -maxdepth 2 -name "*.drill"')).stdout;
 const empty = new Map<Store, string>();
@@ -100,12 +104,15 @@ await t.test(
 );
 
 await t.test('backups and drills without room say so, and leave the disk its reserve', async (t) => {
-  await one.exec(`set -e
+  await one.exec(
+    `set -e
     head -c 4M /dev/urandom > /srv/uploads/large
     redis-cache cli eval "local t = {} for n = 1, 600000 do t[n] = string.format('%x', math.random(2^30)) end return redis.call('set', 'large', table.concat(t))" 0
     printf 'dn: cn=large,dc=example\\nobjectClass: person\\ncn: large\\nsn: large\\ndescription: ' > /root/large
     head -c 3M /dev/urandom | base64 -w 0 >> /root/large
-    openldap-ldap import /root/large`, { timeoutMs: 120_000 });
+    openldap-ldap import /root/large`,
+    { timeoutMs: 120_000 },
+  );
   // The reserve is 20 MiB.
   const leave = (disk: string, mebibytes: number) =>
     one.exec(
@@ -136,12 +143,13 @@ await t.test('with offSite, a drill restores what the bucket has', async (t) => 
   await cluster.apply(`${spec()}${offSite}\n`, 'off-site');
   for (const store of stores) {
     const newest = await backUp(store);
-    await one.exec(`off-site-${store.name} backup && truncate -s -9 ${newest}`);
+    await copyOffSite(store);
+    await one.exec(`truncate -s -9 ${newest}`);
     t.match(await run(store, 'drill'), restored);
-    await one.exec(`off-site-${store.name} backup`);
+    await copyOffSite(store);
     t.match(await run(store, 'drill'), /^1: The backup of .* can't be restored: .*damaged/);
     await backUp(store);
-    await one.exec(`off-site-${store.name} backup`);
+    await copyOffSite(store);
   }
   t.equal(await leftovers(), '');
 });
@@ -171,9 +179,9 @@ await t.test(
       );
     await one.exec('rm -r /var/lib/shoal-files/share');
     await cluster.apply(`${spec('restore: newest')}${offSite}\n`, 'restore');
-  t.match((await one.exec('redis-cache cli get order')).stdout, 'first');
-  t.match((await one.exec('openldap-ldap export -')).stdout, 'dn: ou=first,dc=example');
-  t.equal(await one.read('/srv/uploads/order'), 'first\n');
+    t.match((await one.exec('redis-cache cli get order')).stdout, 'first');
+    t.match((await one.exec('openldap-ldap export -')).stdout, 'dn: ou=first,dc=example');
+    t.equal(await one.read('/srv/uploads/order'), 'first\n');
     for (const store of stores) t.match(await run(store, 'drill'), /^69: Backups are paused/);
   },
 );
@@ -184,8 +192,12 @@ await t.test("a host that replaces theirs doesn't start them empty either", asyn
   await cluster.shoal(['node', 'rm', 'one']);
   const TOKEN = (await cluster.shoal(['token', 'create'])).stdout.trim();
   const values = { 'web-1': 'one', 'controller.example': 'controller', TOKEN };
-  await lab.host('new').exec(procedure('Add the new host without SSH', values, 'guides/replace-host.md')('agent.yaml'));
-  await waitFor('a refusal', async () => /had data, but this host has neither/.test(await nodesText(cluster)));
+  await lab
+    .host('new')
+    .exec(procedure('Add the new host without SSH', values, 'guides/replace-host.md')('agent.yaml'));
+  await waitFor('a refusal', async () =>
+    /had data, but this host has neither/.test(await nodesText(cluster)),
+  );
   // The first refusal ends a node's attempt, so each store is tried alone.
   for (const store of stores) {
     const { stdout, stderr } = await cluster.apply(spec('', [store]), store.name, { check: false });

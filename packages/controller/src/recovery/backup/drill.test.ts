@@ -2,6 +2,8 @@ import { randomBytes } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { mkdir, readdir, rm, truncate, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { Readable } from 'node:stream';
+import { buffer } from 'node:stream/consumers';
 import { sha256 } from '@shoal/common';
 import { needs } from '@shoal/common/testing/needs';
 import t, { type Test } from 'tap';
@@ -100,13 +102,16 @@ t.test('a drill without room says so', { skip: needs('mount') }, async (t) => {
   t.match(await backups.drill(), { outcome: 'no-room', text: /17 MiB needed, 0 MiB free$/ });
 });
 
-t.test('a missing upload is reported', { skip: needs('seaweedfs', 'curl') }, async (t) => {
+t.test('a damaged and a missing upload are reported', { skip: needs('seaweedfs', 'curl') }, async (t) => {
   const s3 = await (await startSeaweed(t)).bucket('backups');
   const content = randomBytes(1000);
   const upload = { kind: 'upload', sha256: sha256(content), bytes: 1000, read: async () => content } as const;
   const target = { s3, revision: 1, files: async () => [upload] };
   const backups = await (await backupWorld(t, t.testdir(), {}, async () => target)).start();
   t.has(await backups.drill(), { outcome: 'restored' });
-  await s3Destination(s3).remove(`shoal-c1-${upload.sha256}.0`);
+  const [bucket, name] = [s3Destination(s3), `shoal-c1-${upload.sha256}.0`];
+  await bucket.write(name, Readable.from([(await buffer(bucket.read(name))).subarray(0, -1)]));
+  t.match(await backups.drill(), { outcome: 'failed', text: /\.0 is damaged/ });
+  await bucket.remove(name);
   t.match(await backups.drill(), { outcome: 'failed', text: /\.0 doesn't exist$/ });
 });

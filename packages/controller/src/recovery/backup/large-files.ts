@@ -2,6 +2,8 @@ import { createHash } from 'node:crypto';
 import { mkdir } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { buffer } from 'node:stream/consumers';
+import { ReadableStream } from 'node:stream/web';
+import { setImmediate } from 'node:timers/promises';
 import { isChecksum, writeFileAtomic } from '@shoal/common';
 import { Decrypter, Encrypter } from 'age-encryption';
 import { type Bytes, damaged } from './archive.js';
@@ -94,6 +96,15 @@ export async function listedFiles(records: AsyncIterable<BackupRecord>): Promise
   return [];
 }
 
+/** Other work runs between the slices, because a drill decrypts in the controller's process. */
+async function* inSlices(bytes: Uint8Array): Bytes {
+  const size = 256 * 1024;
+  for (let start = 0; start < bytes.length; start += size) {
+    yield bytes.subarray(start, start + size);
+    await setImmediate();
+  }
+}
+
 /**
  * Fetches and verifies files. Uploads go where the controller reads them. Only root can add images, so those go into a
  * folder of their own.
@@ -109,11 +120,15 @@ export async function restoreFiles(
   async function* content(file: LargeFile): Bytes {
     const hash = createHash('sha256');
     for (const name of partNames(clusterId, file)) {
-      const part = await decrypter.decrypt(await buffer(destination.read(name))).catch((cause: unknown) => {
+      const sealed = ReadableStream.from(inSlices(await buffer(destination.read(name))));
+      try {
+        for await (const part of await decrypter.decrypt(sealed)) {
+          hash.update(part);
+          yield part;
+        }
+      } catch (cause) {
         throw damaged(name, cause);
-      });
-      hash.update(part);
-      yield part;
+      }
     }
     if (hash.digest('hex') !== file.sha256) throw damaged(`The ${file.kind} ${file.sha256}`);
   }
