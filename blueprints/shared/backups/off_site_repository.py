@@ -170,7 +170,8 @@ def files_in(path: str, skipped: Sequence[str] = ()) -> Iterator[tuple[str, os.s
 
 
 def has_files(path: str) -> bool:
-    return any(files_in(path))
+    # A folder of backups also has locks, and may have those of other services.
+    return any(Path(path).glob(f"{SERVICE}_*") if SETTINGS["holdsBackups"] else files_in(path))
 
 
 def is_below(path: str, folder: str) -> bool:
