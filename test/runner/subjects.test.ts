@@ -29,6 +29,7 @@ t.test('a change selects the labs of its subject, and no others', async (t) => {
     'apps-actions',
     'data-backups',
     'data-off-site',
+    'data-restore-stores',
     'directory-cluster',
     'directory-redis',
     'locations-nat',

@@ -510,6 +510,13 @@ export const subjects: readonly Subject[] = [
   ),
   subject(
     [
+      controller('recovery/drills/ fleet/tasks/trials. fleet/tasks/data-copies.'),
+      agent('converge/sealed/ converge/attempt/try-task.'),
+    ],
+    [lab('data/data-drills. apps/apps-trials.'), ['test/browser/drills.']],
+  ),
+  subject(
+    [
       blueprints('postgresql/ redis/ openldap/ files/'),
       controller('recovery/backup/'),
       common('model/compiler/off-site.'),

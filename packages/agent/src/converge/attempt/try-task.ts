@@ -30,14 +30,14 @@ export async function tryTask(
     const migration = { unit: await readFile(fileOf(service, taskStep(task))?.path ?? '', 'utf8') };
     const requests = requestsOf(service, attempt);
     const { old, next } = await releasesOf(service, requests[0], attempt);
-    const { addresses = [] } = journal.begin.manifest.services.find((one) => one.name === name) ?? {};
+    const definition = journal.begin.manifest.services.find((one) => one.name === name) ?? { name };
     const units = [migration, old, next].flatMap((program) => program?.unit ?? []);
     const { excluded } = journal.begin.gate?.rehearsals?.find((one) => one.service === name) ?? {};
     const rules = gateRules(journal.begin.gate, false, name);
     const rehearsal = { requests, excluded, rules, clock: host.clock, signal };
     const report = (text: string): void => progress.event(name, taskStep(task), 'started', text);
     return await SealedCopy.use(
-      { host, service: { name, addresses }, units, databases, yields: false, redactor, signal },
+      { host, service: definition, units, databases, yields: false, redactor, signal },
       (copy) => tryMigration(copy, { migration, old, next, rehearsal, report }),
     );
   } catch (thrown) {

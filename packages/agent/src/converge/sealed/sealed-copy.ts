@@ -3,7 +3,13 @@ import { existsSync } from 'node:fs';
 import { mkdir, readdir, readFile, readlink, rm, writeFile } from 'node:fs/promises';
 import type { Server } from 'node:net';
 import { freemem } from 'node:os';
-import { type DatabaseCopies__Output, firstOfEach, type ManifestService, type Redactor } from '@shoal/common';
+import {
+  type DatabaseCopies__Output,
+  firstOfEach,
+  type ManifestService,
+  originalNameIn,
+  type Redactor,
+} from '@shoal/common';
 import { withShortTraces } from '../../host/failure-excerpt.js';
 import { showActivity } from '../../supervise/systemctl.js';
 import type { HostAccess } from '../context/host-access.js';
@@ -26,7 +32,7 @@ type Host = Pick<HostAccess, 'run' | 'clock'>;
 
 export interface SealedCopyOptions {
   readonly host: Host;
-  readonly service: Pick<ManifestService, 'name' | 'addresses'>;
+  readonly service: Pick<ManifestService, 'name' | 'originalNames' | 'addresses'>;
   /** The texts of all units that will run in it. */
   readonly units: readonly string[];
   readonly databases: DatabaseCopies__Output | null;
@@ -114,7 +120,8 @@ export class SealedCopy {
 
   async #open(): Promise<void> {
     const { host, service, units, databases, restored } = this.#options;
-    for (const unit of units) this.#programs.set(unit, await sealable(unit, service.name, host.run));
+    for (const unit of units)
+      this.#programs.set(unit, await sealable(unit, originalNameIn(service), host.run));
     if (freemem() < 2 * writableMebibytes * 2 ** 20)
       throw new NotTried('its node has too little free memory');
     await mkdir(this.#directory, { recursive: true, mode: 0o700 });
