@@ -213,7 +213,7 @@ await t.test('a drill reports a wrong key', async (t) => {
 });
 
 await t.test(
-  'after the loss of its data, it refuses to start empty, and recovers in the stated time',
+  'after the loss of its data, it refuses to start empty, and recovers from its own backup',
   async (t) => {
     await fill('large', 2_000_000);
     await apply();
@@ -228,8 +228,8 @@ await t.test(
     );
     t.match(stdout + stderr, 'db has no data, but has a backup from');
     const recovery = apply('restore: { service: db }');
-    const real = await shell(`until [ -e ${home}/data.partial ]; do sleep 0.05; done; date +%s.%N
-    until [ -e ${home}/data ]; do sleep 0.05; done; date +%s.%N`);
+    const real = await shell(`until [ -e ${home}/data.partial ]; do sleep 0.25; done; date +%s.%N
+    until [ -e ${home}/data ]; do sleep 0.25; done; date +%s.%N`);
     await recovery;
     const [from = 0, to = 0] = real.slice(3).split('\n').map(Number);
     t.comment(`the drill stated ${stated} s, and the recovery took ${(to - from).toFixed(1)} s`);
