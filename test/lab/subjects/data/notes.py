@@ -1,4 +1,4 @@
-"""An application with a database and uploads. In a sealed copy, it tries to get out, and logs what it has reached."""
+"""An application with a database and uploads. In a sealed copy, it tries to get out."""
 
 import os
 import socket
