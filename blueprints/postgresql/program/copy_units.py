@@ -22,7 +22,6 @@ COMMON = [
     "User=postgres",
     "Nice=10",
     "CPUWeight=10",
-    "IOWeight=10",
     "IOSchedulingClass=idle",
     "OOMScoreAdjust=900",
     "NoNewPrivileges=yes",
