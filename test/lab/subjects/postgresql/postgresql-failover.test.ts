@@ -211,6 +211,7 @@ t.test('the backup is restored on a fourth host, as it was at a chosen time', as
   const more = `  copy:
     blueprint: postgresql
     nodes: [db4]
+    reachableFrom: all
     params:
       certificate: { certificate: db }
       restore: { service: db, repository: { path: /mnt/backups }, time: "${time}" }
