@@ -106,8 +106,8 @@ const slowParts = {
     (await lab('subjects/containers/containers-images.js')).buildImage({ version: '1' }),
   'systems-(oldest|cloud)-edge': () => script('programs/oauth2-proxy.mjs', '--install'),
   'systems-.*-identity': () => script('programs/keycloak.mjs', '--install'),
-  'data-(backups|off-site|files)': async () => (await lab('subjects/data/backups-layer.js')).ensureBackupsLayers(),
-  'data-(off-site|files)': async () => {
+  'subjects/data/': async () => (await lab('subjects/data/backups-layer.js')).ensureBackupsLayers(),
+  'data-(off-site|files|drills|restore-stores)': async () => {
     script('programs/seaweedfs.mjs', '--install');
     await (await lab('subjects/containers/containers-images.js')).buildImage({ version: '1' });
   },
@@ -120,7 +120,7 @@ const slowParts = {
     script('programs/gitea.mjs', '--install');
     await (await lab('subjects/deploy/frameworks-layer.js')).ensureGiteaLayers();
   },
-  'apps-miniflux|/upgrade-': () => script('programs/miniflux.mjs'),
+  'apps-miniflux|apps-trials|/upgrade-': () => script('programs/miniflux.mjs'),
   'upgrade-older-cluster': async () => {
     const { releasedPackages, releaseBeforeLast } = await lab('cluster/released-packages.js');
     await releasedPackages(releaseBeforeLast);

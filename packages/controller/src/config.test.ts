@@ -20,6 +20,7 @@ t.test('every key has a default', async (t) => {
     cluster: { name: 'shoal' },
     dataDir: '/var/lib/shoal/controller',
     backup: { everyMs: 86_400_000, keep: 14 },
+    drills: { everyMs: 604_800_000 },
     http: { listen: '127.0.0.1:9897', tls: 'auto', advertise: [], trustedProxies: [] },
     grpc: { listen: '0.0.0.0:9898', advertise: [] },
     gossip: { listen: '0.0.0.0:9896', encrypt: true, rotateOnRemoval: true },

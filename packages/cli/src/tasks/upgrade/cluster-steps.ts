@@ -139,7 +139,7 @@ function migratingServices({ spec }: ClusterFacts): UpgradeStep[] {
     Object.values(tasks).some(({ beforeRollout }) => beforeRollout) ? name : [],
   );
   const text =
-    'Every return to a release from before a migration now asks first. Scripts need --past-migrations, and a Git revert needs approval';
+    'Every return to a release from before a migration now asks first. Scripts need --past-migrations, and a Git revert needs approval. After the update of postgresql, a migration that breaks the old release in a copy needs --break-old-release';
   return services.length === 0 ? [] : [{ name: 'past-migrations', services, text, stops: false }];
 }
 

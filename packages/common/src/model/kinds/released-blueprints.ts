@@ -238,11 +238,6 @@ export const releasedChanges: readonly ReleasedChange[] = [
     text: 'Unless "offSite" covers it, it now keeps daily backups in /var/backups on its own hosts. To do without, set "backupEvery: never"',
   },
   {
-    name: 'migration-trials',
-    since: { postgresql: '1.4.0' },
-    text: 'Migrations of its applications are now tried on a copy first. A script that deploys one which breaks the old release needs --break-old-release',
-  },
-  {
     name: 'login-download',
     since: { 'oauth2-proxy': '1.1.0' },
     without: 'url',
