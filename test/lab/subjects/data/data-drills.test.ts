@@ -210,6 +210,7 @@ t.test('a container has trials and drills too', async (t) => {
       network: 'bridge',
       port: 8201,
       containerPort: 8080,
+      healthPath: '/healthz',
       entrypoint: ['/start'],
       files: { '/start': '#!/bin/sh\n[ $# = 0 ] && exec /bin/web\nexec "$@"\n' },
       permissions: { '/start': { mode: '0755' } },
@@ -234,7 +235,7 @@ t.test('a container has trials and drills too', async (t) => {
     text: 'the old and the new',
   });
   t.equal(await log(), '1\n3\n');
-  t.match(await said('shoal backup drill db'), /^0:.*wiki served 1 request/s);
+  t.match(await said('shoal backup drill db'), /^0:.*wiki served 2 requests/s);
   t.equal(await leftovers(), '');
   t.equal((await web.exec('podman ps --all --format {{.Names}}')).stdout, 'shoal-wiki\n');
 });

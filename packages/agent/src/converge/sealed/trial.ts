@@ -32,7 +32,7 @@ export async function tryMigration(
   copy: Pick<SealedCopy, 'start'>,
   { migration, old, next, rehearsal: real, report }: Trial,
 ): Promise<SealedResult__Output> {
-  report('starting the old release in a sealed copy');
+  if (old) report('starting the old release in a sealed copy');
   const serving = old && (await copy.start(old));
   const seen = serving === undefined || serving.failure ? [] : await visitCopy(serving, real);
   const isOldUsable = seen.some(({ after }) => isAnswered(after));
