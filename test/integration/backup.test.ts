@@ -52,7 +52,7 @@ t.test('a backup is saved, checked and shown in the status', async (t) => {
   t.equal((await stat(join(cwd, 'cluster.age'))).mode & 0o777, 0o600);
   t.match(
     shoal('status').stdout,
-    /backup +controller: last good one .*, next (now|in .*), only on its host\n.*key was never exported/s,
+    /backup +controller: last good one .*, next (now|in .*), only on its host; not restored yet\n.*key was never exported/s,
   );
   await writeFile(join(cwd, 'key'), shoal('backup key').stdout);
   t.notMatch(shoal('status').stdout, /never exported/);

@@ -44,6 +44,6 @@ t.test('an emptied folder is reported, and filled again', async (t) => {
 
 t.test('the status shows the age of their backups', async (t) => {
   for (const service of ['ldap', 'folders'])
-    t.match(await directory.backupLine(service), /\d+[sm].* ago, only on its host$/);
+    t.match(await directory.backupLine(service), /\d+[sm].* ago, only on its host; /);
   t.comment((await directory.cluster.shoal(['status'])).stdout);
 });

@@ -59,7 +59,7 @@ t.test('restarts, and a power cut of the newer node, lose nothing', async (t) =>
 });
 
 t.test('the status shows the age of its backup', async (t) => {
-  t.match(await directory.backupLine('cache'), /\d+[sm].* ago, only on its host$/);
+  t.match(await directory.backupLine('cache'), /\d+[sm].* ago, only on its host; /);
 });
 
 t.test('the older replica replaces a primary that loses power', async (t) => {
