@@ -91,6 +91,8 @@ const other = (params: string): string =>
   spec(80, 'Hello again.', `  app: { blueprint: nginx, nodes: [node2], params: { ${params} } }\n`);
 
 t.test('a node whose apt is in use waits and retries automatically', async (t) => {
+  // Otherwise the firewall would be the first to wait for apt.
+  await fresh.install('nftables');
   // The kernel's struct flock, as apt fills it.
   const hold =
     "use Fcntl qw(F_SETLK F_WRLCK); open my $f, '+>', '/var/lib/dpkg/lock-frontend'; my $l = pack('s s x4 q q l x4', F_WRLCK, 0, 0, 0, 0); fcntl($f, F_SETLK, $l) or die; sleep 40";
