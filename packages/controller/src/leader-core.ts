@@ -264,7 +264,7 @@ export async function openCore(deps: CoreDeps, stops: ShutdownStack): Promise<Co
   const dataCopies = new DataCopies({ nodes, rollouts });
   const trials = new Trials({
     dataCopies,
-    isConnected: (node) => nodes.views().some((one) => one.name === node && one.connected),
+    isConnected: (node) => nodes.connection(node) !== null,
     now,
   });
   const taskReports = new TaskReports({

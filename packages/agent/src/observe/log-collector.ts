@@ -137,6 +137,10 @@ export class LogCollector {
     return this.#countingTail(service, source);
   }
 
+  #originalName(service: string): string {
+    return this.#originalNames.get(service) ?? service;
+  }
+
   #joiningTail(service: string, source: LogSource): Tail {
     const sink = new JoiningSink(this.#sink(service, source));
     const reader = this.#reader(service, source, sink);
@@ -144,11 +148,10 @@ export class LogCollector {
   }
 
   #reader(service: string, source: LogSource, sink: LineSink): Tail {
-    const key = keyOf(this.#originalNames.get(service) ?? service, source);
+    const key = keyOf(this.#originalName(service), source);
     const logger = this.#logger;
     if (source.file === undefined) {
-      const container =
-        source.container && containerSelection(this.#originalNames.get(service) ?? service, source.container);
+      const container = source.container && containerSelection(this.#originalName(service), source.container);
       return new JournalTail({ unit: source.unit ?? service, container, key, sink, logger });
     }
     const isAwaited = () =>
@@ -186,7 +189,7 @@ export class LogCollector {
   }
 
   #countingTail(service: string, source: LogSource): Tail {
-    const key = keyOf(this.#originalNames.get(service) ?? service, source);
+    const key = keyOf(this.#originalName(service), source);
     const sampler = new LineSampler(source, () => this.#sampling.get(service));
     return new CountingTail({
       sink: this.#sink(service, source, sampler),

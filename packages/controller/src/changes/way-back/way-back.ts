@@ -1,4 +1,4 @@
-import { firstOfEach, type Loss, listed, ShoalError, type Spec, type WayBackOptions } from '@shoal/common';
+import { firstOfEach, type Loss, listed, ShoalError, type WayBackOptions } from '@shoal/common';
 import type { Header } from '../../fleet/rollout/stored.js';
 import { lastMigration } from '../../fleet/tasks/decide-claim.js';
 import { tasksIn } from '../../fleet/tasks/rollout-tasks.js';
@@ -56,7 +56,7 @@ export class WayBack {
     const migrations: Loss[] = [];
     const runs = Map.groupBy(this.#deps.taskRuns.all(), (ofTask) => lastMigration(ofTask)?.service);
     // The runs have today's names, and the rollout of a rename owns those too.
-    const named = runs.size === 0 ? target : namedAsIn(target, await this.#wantedSpec());
+    const named = runs.size === 0 ? target : namedAsIn(target, (await this.#wanted()).spec);
     for (const service of services.filter((name) => runs.has(name)))
       migrations.push(...(await this.#migrations(service, named, runs.get(service) ?? [], restores)));
     const unfinished = (await downgradesIn(target, services, this.#deps)).map(downgradeLoss);
@@ -123,10 +123,10 @@ export class WayBack {
     );
   }
 
-  async #wantedSpec(): Promise<Spec> {
+  async #wanted(): Promise<RevisionContent> {
     const { rollouts, manifests } = this.#deps;
     const { wanted } = rollouts.versions;
-    return (wanted === 0 ? noContent : await manifests.content(wanted)).spec;
+    return wanted === 0 ? noContent : manifests.content(wanted);
   }
 
   async #migrations(
@@ -192,8 +192,6 @@ export class WayBack {
   }
 
   async #runningSecrets(): Promise<ReadonlyMap<string, string>> {
-    const { rollouts, manifests } = this.#deps;
-    const { wanted } = rollouts.versions;
-    return new Map(Object.entries(wanted === 0 ? {} : (await manifests.content(wanted)).secrets));
+    return new Map(Object.entries((await this.#wanted()).secrets));
   }
 }

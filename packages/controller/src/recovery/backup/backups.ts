@@ -6,6 +6,7 @@ import {
   type Logger,
   type Notice,
   type OperationOutput,
+  type RestoreResultView,
   readLicenseFile,
   readTextFile,
   SerialQueue,
@@ -17,12 +18,13 @@ import { getJson, putJson } from '../../base/store/json.js';
 import { keys } from '../../base/store/keys.js';
 import type { RestoredMark } from '../../base/store/restored.js';
 import type { Store, Write } from '../../base/store/store.js';
+import { notRestored } from '../../fleet/tasks/restore-result.js';
 import type { Timeline } from '../../observe/timeline/timeline.js';
 import { auditWrite } from '../../records/audit/audit.js';
 import { type BackupKey, ensureBackupKey } from './backup-key.js';
 import { createDestination } from './create-destination.js';
 import type { Destination } from './destination.js';
-import { type DrillResult, drillBackup } from './drill.js';
+import { drillBackup } from './drill.js';
 import { removeFiles, storeFiles, type UsedFile } from './large-files.js';
 import { backupName, parseBackupName } from './names.js';
 import { type NewBackup, storeBackup, streamBackup } from './new-backup.js';
@@ -152,7 +154,7 @@ export class Backups {
   }
 
   /** Restores the newest backup into a scratch folder, and checks it. Never rejects. */
-  drill(): Promise<DrillResult> {
+  drill(): Promise<RestoreResultView> {
     return this.#runs.run(() => this.#drill().catch((error: unknown) => this.#drillFailed(error, null)));
   }
 
@@ -305,17 +307,17 @@ export class Backups {
     }
   }
 
-  async #drill(): Promise<DrillResult> {
+  async #drill(): Promise<RestoreResultView> {
     const { cluster, config } = this.#deps;
-    const notTried = (text: string) =>
-      ({ outcome: 'not-tried', text, backupAt: null, seconds: null }) as const;
     await this.#followOffSite();
     const destination = this.#destination;
-    if (this.#facts().destination === null) return notTried('Backups are turned off');
-    if (awaitsConfirmation(this.#facts())) return notTried('Backups are paused since the restore');
+    if (this.#facts().destination === null) return notRestored('not-tried', 'Backups are turned off');
+    if (awaitsConfirmation(this.#facts()))
+      return notRestored('not-tried', 'Backups are paused since the restore');
     const newest = await this.#newest();
     if (newest === undefined) {
-      if (this.#state.interval?.destination !== destination.label) return notTried('There is no backup yet');
+      if (this.#state.interval?.destination !== destination.label)
+        return notRestored('not-tried', 'There is no backup yet');
       throw new ShoalError('file-not-found', `The backups in ${destination.label} are gone`);
     }
     const { name, createdAt: backupAt } = newest;
@@ -336,7 +338,7 @@ export class Backups {
     }
   }
 
-  async #drillFailed(error: unknown, backupAt: number | null): Promise<DrillResult> {
+  async #drillFailed(error: unknown, backupAt: number | null): Promise<RestoreResultView> {
     const result = { text: ShoalError.from(error).message, backupAt, seconds: null };
     if (this.#stopping.signal.aborted || this.#replacing.signal.aborted)
       return { ...result, outcome: 'not-tried', text: 'The drill was interrupted' };

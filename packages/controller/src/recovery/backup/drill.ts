@@ -15,17 +15,6 @@ import type { BackupRecord } from './records.js';
 import { withStore } from './store-copies.js';
 import { writeData } from './write-data.js';
 
-/** How a drill of the controller's backup ended. */
-export interface DrillResult {
-  readonly outcome: 'restored' | 'failed' | 'no-room' | 'not-tried';
-  /** One line for an operator. */
-  readonly text: string;
-  /** When the backup was made, ms since the epoch; null: there is none. */
-  readonly backupAt: number | null;
-  /** How long the restore took, without the checks; null unless it succeeded. */
-  readonly seconds: number | null;
-}
-
 /** A backup that was restored and checked. */
 export interface Drilled {
   readonly seconds: number;
