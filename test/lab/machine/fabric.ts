@@ -70,12 +70,19 @@ export class Fabric {
     await inside('link', 'set', 'lo', 'up');
   }
 
-  /** Lets the lab's packets pass Shoal's firewall on a host: they have another port while that looks at them. */
-  async passFirewall(namespace: string): Promise<void> {
+  /**
+   * Lets the lab's packets pass Shoal's firewall on a host: they have another port while that looks at them.
+   * `visitor`: another host's connections to one TCP port pass too, until the next boot.
+   */
+  async passFirewall(namespace: string, visitor?: { address: string; port: number }): Promise<void> {
     if (this.#isStranger) return;
     const swap = ['tcp', 'udp'].map(
       (one) => `ip saddr ${this.address} ${one} dport set ${one} dport ^ 0x8000;`,
     );
+    if (visitor) {
+      const ports = `{ ${visitor.port}, ${visitor.port ^ 0x8000} }`;
+      swap.push(`ip saddr ${visitor.address} tcp dport ${ports} tcp dport set tcp dport ^ 0x8000;`);
+    }
     const chain = (name: string, priority: number): string =>
       `chain ${name} { type filter hook prerouting priority ${priority}; ${swap.join(' ')} }`;
     const input = `table ip lab\ndelete table ip lab\ntable ip lab {\n${chain('hide', -146)}\n${chain('show', -144)}\n}\n`;

@@ -133,7 +133,7 @@ t.test('a copy reaches nothing, changes nothing, and fails no request', async (t
   const report = await load.stop();
   t.comment(describeLoad(report));
   t.match(text, /^0:.*\(controller\): restored in .*db: restored in \d+ s; notes served 1 request/s);
-  t.equal(report.standardFailures, 0);
+  t.equal(report.standardFailures, 0, describeLoad(report));
   const { stdout: journal } = await web.exec(`journalctl --since @${since} -u 'shoal-sealed-*' -o cat`);
   t.match(journal, /reached 0 of 6\nuploads: \['photo'\]/, 'it has the files of the backup');
   t.equal((await web.exec('ls /var/lib/shoal-data/notes/uploads')).stdout, 'later\nphoto\n');

@@ -50,6 +50,10 @@ export class ApplicationScene {
       await cluster.destroy();
       rmSync(work, { recursive: true });
     });
+    // The browser also asks single nodes, which only the load balancer may do.
+    const browser = { address: cluster.controller.address, port: 8080 };
+    for (const name of nodes)
+      await cluster.lab.fabric.passFirewall(cluster.lab.host(name).namespace, browser);
     return new ApplicationScene(cluster, work, folder, debs);
   }
 

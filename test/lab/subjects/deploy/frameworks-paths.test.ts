@@ -35,6 +35,7 @@ async function deploy(service: string, changed: Record<string, object> = {}): Pr
   return `${code}: ${text}`;
 }
 
+const app = (nodes: string[], params: object) => ({ blueprint: 'app', nodes, params });
 const shop = (nodes: string[], more: object = {}) => ({
   shop: {
     blueprint: 'app',
@@ -151,7 +152,7 @@ t.test('PHP keeps its sessions, and neither shows source nor runs uploads', { ti
   const params = { phpRoot: 'public', port: 8080, healthPath: '/', dataPaths: ['storage'] };
   const { shop: _shop, worker: _worker, ...others } = services;
   services = { ...others, uploads: { blueprint: 'files', nodes: ['web-1', 'web-2', 'web-3'] } };
-  t.match(await deploy('site', { site: { blueprint: 'app', nodes: ['web-1'], params } }), /^0: /);
+  t.match(await deploy('site', { site: { ...app(['web-1'], params), startsEmpty: true } }), /^0: /);
   const headers = "-H 'X-Forwarded-Proto: https' -H 'Authorization: Bearer a'";
   t.equal(await scene.curl('web-1', '/any/route.json', headers), '200\nvisit 1 on Bearer a');
 
@@ -197,8 +198,8 @@ t.test('on two nodes, PHP keeps its sessions, gets chunked bodies and sees HTTPS
   services = others;
   const params = { phpRoot: 'public', port: 8080, healthPath: '/' };
   const edge = { blueprint: 'haproxy', nodes: ['web-1'], params: { service: 'pair' } };
-  t.match(await deploy('pair', { pair: { blueprint: 'app', nodes: ['web-1'], params }, edge }), /^0: /);
-  t.match(await deploy('pair', { pair: { blueprint: 'app', nodes: ['web-1', 'web-2'], params } }), /^0: /);
+  t.match(await deploy('pair', { pair: { ...app(['web-1'], params), startsEmpty: true }, edge }), /^0: /);
+  t.match(await deploy('pair', { pair: app(['web-1', 'web-2'], params) }), /^0: /);
   for (const visit of [1, 2, 3, 4]) t.equal(await scene.curl('edge', '/'), `200\n${visit} 0`);
   await scene.shell('head -c 500000 /dev/zero > /root/zeros');
   const chunked = "-H 'Transfer-Encoding: chunked' -T /root/zeros";
@@ -227,7 +228,7 @@ t.test("Debian's DokuWiki, for which there is no guide", { timeout }, async (t) 
   };
   const { pair: _pair, edge: _edge, ...others } = services;
   services = others;
-  const deployed = await deploy('doku', { doku: { blueprint: 'app', nodes: ['web-1', 'web-2'], params } });
+  const deployed = await deploy('doku', { doku: app(['web-1', 'web-2'], params) });
   t.match(deployed, /^0: /);
   const fields = {
     title: 'Wiki',

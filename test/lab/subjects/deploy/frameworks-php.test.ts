@@ -49,9 +49,9 @@ t.test('a maintenance script reads from a pipe, and pages and styles are served'
 });
 
 t.test('neither source nor settings are served', { timeout }, async (t) => {
-  const paths =
-    '/migrate.sh /cluster.yaml /composer.json /includes/Setup.php /maintenance/update.php /.shoal-archive';
+  const paths = '/migrate.sh /composer.json /includes/Setup.php /maintenance/update.php /.shoal-archive';
   for (const path of paths.split(' ')) t.match(await scene.curl('edge', path), /^403/, path);
+  t.notMatch(await scene.curl('edge', '/cluster.yaml'), 'blueprint:');
   for (const path of ['/LocalSettings.php', '/LocalSettings.php/x.png', '/LocalSettings.php%00.png'])
     t.notMatch(await scene.curl('edge', path), 'wgDBtype', path);
 });
