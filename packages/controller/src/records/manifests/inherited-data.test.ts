@@ -15,7 +15,11 @@ services:
   t.same(servicesWithData(content, node, [], []), []);
   const inherits = servicesWithData(content, node, [], ['a']);
   t.same(inherits, ['db']);
-  const { services } = compileManifest({ ...content, clusterId: 'c', node, revision: 1 });
-  const database = withInheritedData(services, inherits).find(({ name }) => name === 'db');
-  t.same(database?.params['offSite'], { hadData: true });
+  const renamed = parseSpec(text.replace('db: {', 'orders: { originalName: db,'), 'cluster.yaml');
+  t.same(servicesWithData({ ...content, spec: renamed }, node, [], ['a']), inherits);
+  for (const spec of [content.spec, renamed]) {
+    const { services } = compileManifest({ ...content, spec, clusterId: 'c', node, revision: 1 });
+    const database = withInheritedData(services, inherits).find(({ name }) => name !== 'web');
+    t.same(database?.params['offSite'], { hadData: true });
+  }
 });

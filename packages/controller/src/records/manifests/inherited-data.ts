@@ -7,6 +7,8 @@ import {
   kindOfService,
   type ManifestService,
   type NodePlace,
+  originalNameIn,
+  originalNameOf,
   type Params,
   runsOn,
   type ServiceSpec,
@@ -27,7 +29,7 @@ function guarded(kind: BlueprintKind, { offSite }: Params = {}): Params | undefi
 }
 
 /**
- * The services that must not start empty on a host that enrolls: all with data if it replaces one of the `removed` nodes,
+ * The original names of the services that must not start empty on a host that enrolls: all with data if it replaces one of the `removed` nodes,
  * and otherwise those whose only copy of the data is, or was, on another node. `spec`: with what it implies.
  */
 export function servicesWithData(
@@ -47,7 +49,7 @@ export function servicesWithData(
     .filter(([, service]) => runsOn(service, node))
     .filter(([, { blueprint, params }]) => guarded(kindOf(blueprints.get(blueprint)), params))
     .filter(([, service]) => removed.includes(node.name) || isElsewhere(service))
-    .map(([name]) => name);
+    .map(([name]) => originalNameOf(spec, name));
 }
 
 /** Tells the guards of these services that they must find data on a host that has no record of any. */
@@ -56,7 +58,7 @@ export function withInheritedData(
   inherits: readonly string[],
 ): readonly ManifestService[] {
   return services.map((service) => {
-    const offSite = inherits.includes(service.name) && guarded(kindOfService(service), service.params);
+    const offSite = inherits.includes(originalNameIn(service)) && guarded(kindOfService(service), service.params);
     return offSite
       ? { ...service, params: { ...service.params, offSite: { ...offSite, hadData: true } } }
       : service;
