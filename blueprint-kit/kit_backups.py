@@ -13,8 +13,8 @@ from pathlib import Path
 
 from kit_expiry import Counts, Ledger
 from kit_host import Refused, locked, no_link, publish, sync, write
-from kit_room import MIB, spare
-from kit_storage import require_mounted
+from kit_room import MIB
+from kit_storage import require_mounted, spare
 
 STAMP = "%Y%m%dT%H%M%S.%fZ"
 FIRST_DATA_SECONDS = 20

@@ -19,8 +19,8 @@ from kit_backups import Backups, acting_as
 from kit_expiry import Counts, Ledger
 from kit_host import Refused, no_link, run
 from kit_restore import is_held
-from kit_room import MIB, spare
-from kit_storage import require_mounted
+from kit_room import MIB
+from kit_storage import require_mounted, spare
 
 # The exit codes that the controller knows. Any other is a failure.
 NOT_TRIED, NO_ROOM = 69, 75

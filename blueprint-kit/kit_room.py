@@ -1,4 +1,4 @@
-"""Keeps backups and their copies from filling a disk."""
+"""A backup's file that can't fill its disk."""
 
 import errno
 import io
@@ -7,22 +7,9 @@ from pathlib import Path
 from typing import Any
 
 from kit_host import no_link
+from kit_storage import spare
 
 MIB = 1 << 20
-
-
-def reserve(total: int) -> int:
-    """The bytes of a disk that stay free. Below 5 %, services warn about their disk."""
-    return total // 20 + min(total // 20, 2048 * MIB)
-
-
-def spare(folder: Path) -> int:
-    """Bytes that can be written. Negative: the reserve is already in use."""
-    facts = os.statvfs(folder)
-    # Some network file systems report no size.
-    if not facts.f_blocks:
-        return 1 << 60
-    return facts.f_bavail * facts.f_frsize - reserve(facts.f_blocks * facts.f_frsize)
 
 
 class LimitedFile(io.FileIO):

@@ -1,6 +1,7 @@
-"""Storage for backups: whether it is on this host, whether it is mounted, and whether work on it hangs."""
+"""Storage for backups: whether it is on this host, is mounted and has room, and whether work on it hangs."""
 
 import os
+import shutil
 import signal
 import subprocess
 import threading
@@ -57,6 +58,62 @@ def descendants(task: Path) -> list[int]:
     return found
 
 
+def kill_all(pids: Iterable[int]) -> None:
+    for pid in pids:
+        with suppress(ProcessLookupError):
+            os.kill(pid, signal.SIGKILL)
+
+
+def reserve(total: int) -> int:
+    """The bytes of a disk that backups and copies leave free. Below 5 %, services warn about their disk."""
+    return total // 20 + min(total // 20, 2 * 2**30)
+
+
+def spare(folder: Path) -> int:
+    """Bytes that can be written. Negative: the reserve is already in use."""
+    disk = shutil.disk_usage(folder)
+    # Some network file systems report no size.
+    return disk.free - reserve(disk.total) if disk.total else 1 << 60
+
+
+def no_room_text(what: str, folder: Path, needed: int) -> str:
+    """`needed`: in bytes, without the reserve."""
+    disk = shutil.disk_usage(folder)
+    kept = reserve(disk.total)
+    return (
+        f"No room for {what} in {folder}: it needs {(needed + kept) >> 20} MiB, "
+        f"of which {kept >> 20} MiB must stay free, but {disk.free >> 20} MiB are free"
+    )
+
+
+@contextmanager
+def keeping_reserve(folder: Path, needed: int, refusal: Callable[[int], Exception]) -> Iterator[None]:
+    """
+    Raises `refusal` with the bytes that are needed, unless they fit. Others write there too, so it also kills
+    this thread's processes if the room runs out later.
+    """
+    if (room := spare(folder)) < needed:
+        raise refusal(needed)
+    task = Path(f"/proc/self/task/{threading.get_native_id()}")
+    ended, is_full = threading.Event(), threading.Event()
+
+    def watch() -> None:
+        while not ended.wait(0.05):
+            if spare(folder) < 0:
+                is_full.set()
+                kill_all(descendants(task))
+
+    threading.Thread(target=watch, daemon=True).start()
+    try:
+        yield
+    except Exception as error:
+        if is_full.is_set() or spare(folder) < 0:
+            raise refusal(max(needed, room * 5 // 4)) from error
+        raise
+    finally:
+        ended.set()
+
+
 def work_done(task: Path) -> float:
     """By a thread and its processes. One unit is PROGRESS_BYTES read or written, or 5 s of processor time."""
     total = 0.0
@@ -105,9 +162,7 @@ def run_watched(
         )
         while process.poll() is None:
             if stalled.wait(0.1):
-                for pid in [*descendants(Path(f"/proc/{process.pid}/task/{process.pid}")), process.pid]:
-                    with suppress(ProcessLookupError):
-                        os.kill(pid, signal.SIGKILL)
+                kill_all([*descendants(Path(f"/proc/{process.pid}/task/{process.pid}")), process.pid])
                 raise TimeoutError(f"{command[0]} has made no progress for {seconds:g} s")
         output.seek(0)
         errors.seek(0)

@@ -339,8 +339,7 @@ steps:
     command: ["{{ command }}", prepare]
     undo: ["{{ command }}", leave]
     timeout: 24h
-  # Not beside the data, so that it outlives that disk.
-  - { id: had-data, type: file, path: "{{ config }}/had-data", content: "" }
+  #include shared/backups/had-data-step.yaml
   - id: provision
     type: exec
     check: [grep, -qsF, '"databases": "{{ files.databases.digest }}"', "{{ home }}/state.json"]

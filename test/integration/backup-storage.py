@@ -4,11 +4,11 @@ import tempfile
 import unittest
 from pathlib import Path
 
-from backup_rules import emptied, filled_after, is_held, misses_timelines, reserve, stanzas_of
+from backup_rules import emptied, filled_after, is_held, misses_timelines, stanzas_of
 from kit_backups import Backups
 from kit_host import Refused
 from kit_restore import first_backup
-from kit_storage import is_local, mounts_above, run_watched
+from kit_storage import is_local, mounts_above, reserve, run_watched
 
 
 class Storage(unittest.TestCase):

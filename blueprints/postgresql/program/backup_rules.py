@@ -37,11 +37,6 @@ def archive_warning(is_failing: bool, waiting_seconds: float, has_gap: bool) -> 
     return None
 
 
-def reserve(total: int) -> int:
-    """The bytes of a disk that backups and copies leave free. Below 5 %, the service warns about its disk."""
-    return total // 20 + min(total // 20, 2 * 2**30)
-
-
 def misses_timelines(backed_up: int, current: int, archived: Collection[int]) -> bool:
     """Whether another node was the primary since the backup. `archived`: the timelines that began here."""
     return current < backed_up or any(one not in archived for one in range(backed_up + 1, current))

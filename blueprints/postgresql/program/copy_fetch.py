@@ -21,6 +21,7 @@ from backup_rules import emptied, emptied_problem
 from copy_place import Place
 from database import Server
 from judge import WAL_FILE_BYTES, Refused
+from kit_storage import spare
 
 # It takes about a minute at 35 MB/s.
 MOST_LIVE_BYTES = 2 * 2**30
@@ -44,7 +45,7 @@ def newest_backup(primary: Server) -> dict[str, Any]:
     made = backups.stored()
     is_missing = not made or backups.is_interrupted(made, primary)
     needed = EXTRA_BYTES if is_missing or backups.GAP.exists() else WAL_FILE_BYTES
-    if local_repository.is_used() and backup_room.spare(local_repository.FOLDER) < needed:
+    if local_repository.is_used() and spare(local_repository.FOLDER) < needed:
         raise NoRoom("a backup", local_repository.FOLDER, needed)
     if is_missing:
         if not made and Etcd().get(backups.DRILLED) == backups.identity():

@@ -14,7 +14,7 @@ from group import state_at
 from kit_backups import Backups
 from kit_host import Refused, publish, read, run, sync, wait_for, write
 from kit_restore import first_backup, had_data
-from kit_room import spare
+from kit_storage import spare
 from local import ADDRESS, COMMAND, HOME, LISTEN_ADDRESS, MEMORY, NODE, REDIS, SERVICE, USER, secret
 from start import AOF, LOAD_SECONDS, MANIFEST, RESTORE, STAGED_SECONDS, stamp
 

@@ -71,7 +71,7 @@ def copy_databases(databases: list[tuple[str, str, int]]) -> list[str]:
     SCRATCH.mkdir()
     for number, (root, path, size) in enumerate(databases):
         staged, copy = SCRATCH / f"{number}.new", SCRATCH / f"{number}.db"
-        with room_for(size, SCRATCH):
+        with room_for("a copy of the databases", size, SCRATCH):
             done = run_sqlite("copy", root, path, str(staged))
             shutil.rmtree(f"{staged}.raw", ignore_errors=True)
             # 3: SQLite can't read it, so it is copied like any file. The drill reports it.
@@ -95,7 +95,7 @@ def expire(empty: set[str]) -> None:
     groups = json.loads(restic("forget", "--dry-run", "--json", "--group-by=host", *kept) or "[]")
     expired = {one["id"] for group in groups for one in group["remove"] or []}
     if expired := expired - {*last.values(), state().get("provedId")}:
-        with room_for(0, LOCAL) if IS_LOCAL else nullcontext():
+        with room_for("a backup", 0, LOCAL) if IS_LOCAL else nullcontext():
             restic("forget", "--prune", *expired)
     if not IS_LOCAL and (LOCAL / "snapshots").exists():
         # Those from before `offSite`.
@@ -114,7 +114,7 @@ def snapshot(filled: list[str], since: float) -> None:
     wrapper = ["unshare", "--mount", "sh", "-c", WITH_COPIES, str(SCRATCH)] if copied else []
     PLACEHOLDER.touch()
     # What `exclude` leaves out is unknown, so only the reserve limits such a backup.
-    with room_for(0 if OFF_SITE["exclude"] else changed, LOCAL) if IS_LOCAL else nullcontext():
+    with room_for("a backup", 0 if OFF_SITE["exclude"] else changed, LOCAL) if IS_LOCAL else nullcontext():
         restic("backup", *options, "--", str(PLACEHOLDER), *filled, wrapper=wrapper)
 
 

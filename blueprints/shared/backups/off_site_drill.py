@@ -91,7 +91,7 @@ def restore_copy(target: Path) -> str:
     except Refused as refusal:
         raise Refused(f"The repository of {SERVICE} is damaged: {refusal}") from refusal
     began = time.monotonic()
-    with room_for(size, target):
+    with room_for("the copy", size, target):
         restic("restore", snapshot["id"], f"--target={target}", *reading)
     restored = [f"{target}{path}" for path in snapshot["paths"]]
     give_to_owner(snapshot, list(filter(os.path.lexists, restored)))

@@ -6,17 +6,15 @@ import os
 import pwd
 import re
 import shutil
-import signal
 import stat
 import subprocess
-import threading
 from collections.abc import Iterable, Iterator, Sequence
-from contextlib import contextmanager, suppress
+from contextlib import AbstractContextManager, contextmanager, suppress
 from datetime import datetime, timezone
 from pathlib import Path
 from typing import Any
 
-from kit_storage import STALL_SECONDS, descendants, run_watched
+from kit_storage import STALL_SECONDS, keeping_reserve, no_room_text, run_watched
 
 Snapshot = dict[str, Any]
 
@@ -201,44 +199,8 @@ def give_to_owner(snapshot: Snapshot, restored: Sequence[str]) -> None:
             subprocess.check_call(["chown", "-R", "-h", f"--from={old}", new, "--", *restored])
 
 
-def size_text(size: float) -> str:
-    return f"{size / 2**30:.1f} GiB" if size >= 2**30 else f"{size / 2**20:.0f} MiB"
-
-
-@contextmanager
-def room_for(size: int, folder: Path) -> Iterator[None]:
-    """
-    Raises NoRoom unless `size` bytes leave a tenth of the folder's disk free, or 5 GiB. Others write there
-    too, so it also kills this thread's processes once half of that reserve is used.
-    """
-    disk = shutil.disk_usage(folder)
-    reserve = min(disk.total // 10, 5 * 2**30)
-    task, ended = Path(f"/proc/self/task/{threading.get_native_id()}"), threading.Event()
-    least = [disk.free]
-
-    def refusal() -> NoRoom:
-        needed = f"{size_text(size)} and a reserve of {size_text(reserve)} are needed in {folder}"
-        return NoRoom(f"No room: {needed}, but {size_text(min(least))} are free")
-
-    def watch() -> None:
-        while not ended.wait(0.05):
-            if (free := shutil.disk_usage(folder).free) < reserve // 2:
-                least.append(free)
-                for pid in descendants(task):
-                    with suppress(ProcessLookupError):
-                        os.kill(pid, signal.SIGKILL)
-
-    if disk.free < size + reserve:
-        raise refusal()
-    threading.Thread(target=watch, daemon=True).start()
-    try:
-        yield
-    except Exception as error:
-        if len(least) > 1:
-            raise refusal() from error
-        raise
-    finally:
-        ended.set()
+def room_for(what: str, size: int, folder: Path) -> AbstractContextManager[None]:
+    return keeping_reserve(folder, size, lambda needed: NoRoom(no_room_text(what, folder, needed)))
 
 
 def run_sqlite(*arguments: str) -> subprocess.CompletedProcess[str]:

@@ -106,7 +106,7 @@ await t.test('a backup and a drill without room say so', async (t) => {
   await host.exec(`truncate -s 2T ${data}/uploads/video`);
   t.match(
     await said('off-site-shop backup'),
-    /^75: No room: 2048.0 GiB .* in \/var\/backups\/shoal-data\/shop, but/,
+    /^75: No room for a backup in \/var\/backups\/shoal-data\/shop: it needs 2\d{6} MiB/,
   );
   await waitFor('the notice', async () => (await shoal('status')).includes('shop has no room on its host'));
   await host.exec(`rm ${data}/uploads/video; mkdir /root/small; mount -t tmpfs -o size=8k none /root/small`);
