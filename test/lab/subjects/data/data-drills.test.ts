@@ -126,7 +126,8 @@ t.test('a copy reaches nothing, changes nothing, and fails no request', async (t
   const since = Math.floor(Date.now() / 1000);
   const load = startLabLoad(lab, {
     targets: [`http://${web.address}`],
-    requestsPerSecond: 20,
+    // Each one logs in to the database, so 20 would take one of the lab's cores.
+    requestsPerSecond: 5,
     mix: [{ path: '/' }],
   });
   const text = await said('shoal backup drill');

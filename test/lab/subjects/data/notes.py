@@ -55,4 +55,6 @@ if sys.argv[1:] == ["migrate"]:
 else:
     if len(socket.if_nameindex()) == 1 and Path("escapes").exists():
         escape()
+    # With the default of 5, a busy machine drops connections, and the load balancer takes the server out.
+    ThreadingHTTPServer.request_queue_size = 1024
     ThreadingHTTPServer(("", 8080), Notes).serve_forever()
