@@ -63,6 +63,24 @@ t.test('an application without dataPaths has data unless its nodes find none', a
   });
 });
 
+t.test('the helpers of a load balancer have no data to lose', async (t) => {
+  const helper = (blueprint: string, params: object) => ({ blueprint, nodes: ['n3'], params });
+  const services = (suffix: string) => ({
+    notes: app(),
+    edge: edge('notes'),
+    [`address${suffix}`]: helper('keepalived', { service: 'edge', addresses: ['192.0.2.200'] }),
+    [`dns${suffix}`]: helper('dns-failover', {
+      service: 'edge',
+      names: ['notes.example'],
+      command: '/bin/true',
+    }),
+    [`guard${suffix}`]: helper('blocklist', {}),
+  });
+  const c = await cluster(t, services(''));
+  t.equal(c.rollouts.versions.wanted, 1);
+  await t.resolves(c.planner.plan({ spec: specWith(services('2')), file, onNodes: false }, admin));
+});
+
 t.test('a commit that replaces one is refused, and cannot be approved', { skip: needs('git') }, async (t) => {
   const { controller, work } = await following(t, { 'cluster.yaml': specWith({ notes: app() }) });
   const commit = work.commit('Rename', { 'cluster.yaml': specWith({ memo: app() }) });

@@ -1,6 +1,8 @@
 import {
+  type BlueprintKind,
   dataDirectory,
   formatProblem,
+  kindOf,
   kindOfService,
   listed,
   type ManifestService,
@@ -39,6 +41,9 @@ export interface ReplacementsDeps {
 
 /** How many of a service's rollouts are searched for its last success. */
 const mostRollouts = 20;
+
+/** These keep state on their nodes, but none that users would miss. */
+const kindsWithoutData: readonly BlueprintKind[] = ['floating-address', 'dns-updater', 'ban-enforcer'];
 
 /** Refuses a spec in which a service with data seems to have a new name, and would start empty under it. */
 export class Replacements {
@@ -118,6 +123,8 @@ export class Replacements {
   /** Such as `on n1, in /var/lib/shoal-data/shop`. Undefined: it has no data. */
   async #whereDataIs(name: string, content: RevisionContent): Promise<string | undefined> {
     const { nodes, manifests } = this.#deps;
+    const blueprint = content.blueprints.get(content.spec.services[name]?.blueprint ?? '');
+    if (kindsWithoutData.includes(kindOf(blueprint))) return undefined;
     const compiler = manifests.compiler(content);
     const found = await Promise.all(
       nodes.places().map(async (place) => {
