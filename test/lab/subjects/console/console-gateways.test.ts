@@ -96,7 +96,9 @@ t.test('removing those leaves the others running', slow, async (t) => {
 t.test("an own unit outlives the package's, and a service can move between them", slow, async (t) => {
   const pid = await node.mainPid('shoal-nginx-web');
   const activeWith = async (ownUnit: boolean) => {
-    const web = { blueprint: 'nginx', nodes: 'all', params: { listenPort: 8080, ownUnit, body: 'first' } };
+    const params = { listenPort: 8080, ownUnit, body: 'first' };
+    // Its port would stay closed without the load balancer.
+    const web = { blueprint: 'nginx', nodes: 'all', reachableFrom: 'all', params };
     await cluster.apply(JSON.stringify({ cluster: 'shoal', services: { web } }), 'a test');
     t.equal(await askNode(cluster, node, 'http://any.example:8080/'), 'first');
     return (await node.exec('systemctl is-active nginx shoal-nginx-web', patiently)).stdout;

@@ -145,7 +145,8 @@ async function rolloutSucceeds(t: Test, body: string): Promise<void> {
   });
   t.match(view, { revision: applied.length, status: 'succeeded' });
   for (const name of backends) {
-    const served = async () => (await first.host.exec(`curl -sS http://${name}:8081/`)).stdout === body;
+    const url = `http://${cluster.lab.host(name).address}:8081/`;
+    const served = async () => (await cluster.lab.fetch(url)).body === body;
     t.ok(await eventually(`${name} to serve ${body}`, served));
   }
 }

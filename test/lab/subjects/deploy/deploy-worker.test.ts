@@ -38,6 +38,7 @@ function apply(release: object, hasWorker = true, rollout: object = {}): Promise
   const migrate = {
     command: ['python3', '-c', 'import shop; shop.migrate()'],
     beforeRollout: true,
+    oldVersionWorks: true,
     timeout: '29s',
   };
   const environment = { QUEUE: { url: ['redis://', { address: 'queue' }] } };

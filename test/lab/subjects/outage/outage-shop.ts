@@ -12,6 +12,7 @@ const cacheLossMs = 2000;
 const application = (port: number, address: string): string => `
     blueprint: app
     nodes: *nodes
+    needs: [cache]
     params:
       package: python3
       command: [python3, /opt/shop.py, serve, "${port}"]

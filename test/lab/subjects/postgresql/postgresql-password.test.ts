@@ -51,6 +51,8 @@ const services: Record<string, object> = {
   db: {
     blueprint: 'postgresql',
     nodes: ['n1', 'n2', 'n3'],
+    // The test logs in from there.
+    reachableFrom: [lab.host('n4').address],
     params: { certificate: { certificate: 'db' }, databases },
   },
   shop: shop('shop'),

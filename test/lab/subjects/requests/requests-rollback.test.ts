@@ -111,7 +111,7 @@ t.test("a rollback says that the old version is back, but doesn't work", async (
 });
 
 t.test('an application without data is restored', async (t) => {
-  t.match(await release('v1'), /^0: /);
+  t.match(await release('v1', {}, { startsEmpty: true }), /^0: /);
   t.match(await goesBad(t, 'v2'), /went bad afterwards, so revision \d+ was restored/);
   t.same(await versions(), ['v1', 'v1']);
   t.equal((await one.exec(`curl -s '${url}?[1-20]'`)).stdout, 'v1'.repeat(20));

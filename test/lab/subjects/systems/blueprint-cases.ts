@@ -113,7 +113,7 @@ const edge: Group = {
       nginx: {
         node: 'edge',
         params: { listenPort: 8080, body: `round ${round}` },
-        client: ['controller', 'curl -s edge:8080', `round ${round}`],
+        client: ['gateway', 'curl -s edge:8080', `round ${round}`],
       },
       haproxy: {
         node: 'edge',
