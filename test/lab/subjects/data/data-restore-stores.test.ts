@@ -198,9 +198,10 @@ await t.test("a host that replaces theirs doesn't start them empty either", asyn
   await waitFor('a refusal', async () =>
     /had data, but this host has neither/.test(await nodesText(cluster)),
   );
-  // The first refusal ends a node's attempt, so each store is tried alone.
+  // The first refusal ends a node's attempt, so each store is tried alone. A rollout only tries those that it changes.
   for (const store of stores) {
-    const { stdout, stderr } = await cluster.apply(spec('', [store]), store.name, { check: false });
+    const alone = spec('backupsKept: 3', [store]);
+    const { stdout, stderr } = await cluster.apply(alone, store.name, { check: false });
     t.match(stdout + stderr, `${store.name} had data, but this host has neither`);
   }
   await cluster.apply(spec('restore: never'), 'start empty');
