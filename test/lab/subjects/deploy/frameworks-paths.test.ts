@@ -228,7 +228,7 @@ t.test("Debian's DokuWiki, for which there is no guide", { timeout }, async (t) 
   };
   const { pair: _pair, edge: _edge, ...others } = services;
   services = others;
-  const deployed = await deploy('doku', { doku: app(['web-1', 'web-2'], params) });
+  const deployed = await deploy('doku', { doku: { ...app(['web-1', 'web-2'], params), startsEmpty: true } });
   t.match(deployed, /^0: /);
   const fields = {
     title: 'Wiki',
