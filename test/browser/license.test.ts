@@ -46,7 +46,7 @@ async function freeTier(t: Test, { page }: Story): Promise<void> {
   await page.getByText('No license is installed, so the free tier applies.').waitFor();
   t.equal(await meter(page, 'Locations').getAttribute('aria-valuetext'), '1 of 1');
   t.equal(await meter(page, 'Nodes').getAttribute('aria-valuetext'), '2 of 10');
-  await page.getByText('Limit reached: nodes from other locations can’t join.').waitFor();
+  await page.getByText('Limit reached: services can’t run in more locations.').waitFor();
   await page.getByText('100 per node and service').waitFor();
   await checkLooks(t, page, 'license-free');
 }
@@ -191,7 +191,7 @@ async function over(t: Test, story: Story): Promise<void> {
   await heading(page, 'License expired').waitFor();
   t.equal(await meter(page, 'Locations').getAttribute('aria-valuetext'), '2 of 1');
   await page
-    .getByText('Over the limit: everything keeps running, but nodes from other locations can’t join.')
+    .getByText('Over the limit: everything keeps running, but services can’t run in more locations.')
     .waitFor();
   t.equal(
     await page.getByRole('heading', { name: 'Licenses not in use' }).count(),

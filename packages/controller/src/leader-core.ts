@@ -4,6 +4,7 @@ import {
   ignoreDiskFull,
   SerialQueue,
   type ShutdownStack,
+  type SpecContent,
   type TrustedLicenseKeys,
 } from '@shoal/common';
 import type { Store } from './base/store/store.js';
@@ -173,7 +174,10 @@ export async function openCore(deps: CoreDeps, stops: ShutdownStack): Promise<Co
   stops.add('certificate delivery', () => certificateDelivery.stop());
   const { holds } = nodes;
   const isShared = deps.roster !== undefined;
-  const { license, leases, growth } = await openClusterLicense({ ...deps, isShared, nodes, events });
+  // The license is first checked before there are rollouts.
+  let contents = (): SpecContent[] => [];
+  const fleet = () => ({ places: nodes.places(), contents: contents() });
+  const { license, leases, growth } = await openClusterLicense({ ...deps, isShared, nodes, fleet, events });
   stops.add('license', () => license.stop());
   const tokens = new Tokens(store, { id: cluster.id, caFingerprint: cluster.authority.fingerprint }, now);
   const gossipKeys = new GossipKeys({
@@ -215,6 +219,10 @@ export async function openCore(deps: CoreDeps, stops: ShutdownStack): Promise<Co
     waitsForMaintenance: (state) => maintenance.holdsUp(state),
     logger,
   });
+  contents = () =>
+    [rollouts.versions.goodContent, manifests.prepared(rollouts.versions.wanted)].flatMap((content) =>
+      content ? asWritten(content) : [],
+    );
   const moves = new NodeMoves({ ...deps, nodes, growth, license, manifests, targets, rollouts });
   const enrollment = createEnrollment(deps, {
     nodes,
@@ -363,6 +371,7 @@ export async function openCore(deps: CoreDeps, stops: ShutdownStack): Promise<Co
     certificateStore,
     now,
     license,
+    growth,
     releases,
     blueprints: () => library.current(),
     releasedHashes: () => library.releasedHashes(),

@@ -8,7 +8,7 @@ export function Limits({ limits }: { limits: LicenseView['limits'] }): JSX.Eleme
   const service = Object.entries(limits.service);
   return (
     <div class="limits">
-      <Usage name="Locations" use={limits.sites} effect="nodes from other locations can’t join" />
+      <Usage name="Locations" use={limits.sites} effect="services can’t run in more locations" />
       <Usage name="Nodes" use={limits.nodes} effect="no more nodes can join" />
       <dl class="facts">
         <div>
@@ -33,7 +33,7 @@ export function Limits({ limits }: { limits: LicenseView['limits'] }): JSX.Eleme
 }
 
 function Usage({ name, use, effect }: { name: string; use: LimitUseView; effect: string }): JSX.Element {
-  const { used, limit } = use;
+  const { used, limit, uncounted } = use;
   const tone = usageTone(use);
   return (
     <div class={`limit tone-${tone}`}>
@@ -56,6 +56,7 @@ function Usage({ name, use, effect }: { name: string; use: LimitUseView; effect:
           </div>
         </>
       )}
+      {uncounted !== undefined && <p class="hint">Not counted: {uncounted} more for voters.</p>}
       {tone !== 'good' && (
         <p class="hint">
           {tone === 'bad'

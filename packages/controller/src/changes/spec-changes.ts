@@ -240,12 +240,10 @@ export class SpecChanges {
       ([name, version]) => subset.base.secrets[name] !== version,
     );
     checkKept(Object.fromEntries(older), vault, revision);
-    await checker.checkStored(
-      content,
-      { spec: text, file },
-      actor && (await scopes.hiddenNames(actor)),
-      true,
-    );
+    await checker.checkStored(content, { spec: text, file }, actor && (await scopes.hiddenNames(actor)), {
+      isMixed: true,
+      isRequested: actor !== undefined,
+    });
     if (actor) await scopes.admit(content, actor, { isRestore: true, base: subset.revision });
     return { ...restored, warnings: [...restored.warnings, ...(await releases.missingWarnings(content))] };
   }
@@ -295,7 +293,7 @@ export class SpecChanges {
       audited: { operation: 'spec.restore', input: { restored: revision, accept: undefined } },
     };
     const spec = await parseSpecAsync(change.spec, file);
-    await checker.checkStored({ ...content, spec }, change, hidden);
+    await checker.checkStored({ ...content, spec }, change, hidden, { isRequested: true });
     const warnings = [...unproved, ...(await releases.missingWarnings(content))];
     return withWarnings(await this.#deps.commits.commit(change, spec, content.blueprints, actor), warnings);
   }

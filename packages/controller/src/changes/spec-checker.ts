@@ -50,6 +50,8 @@ import {
   type YamlDocument,
 } from '@shoal/common';
 import { lacksFirewall } from '../fleet/firewall/host-ability.js';
+import { checkNewServices } from '../fleet/license/growth.js';
+import type { GrowthGate } from '../fleet/license/growth-gate.js';
 import type { LicenseKeeper } from '../fleet/license/license-keeper.js';
 import type { Nodes } from '../fleet/nodes/nodes.js';
 import { entryOf } from '../fleet/nodes/service-targets.js';
@@ -129,6 +131,7 @@ export interface SpecCheckerDeps {
   readonly replacements: Pick<Replacements, 'check'>;
   readonly now: () => number;
   readonly license: Pick<LicenseKeeper, 'name' | 'effective'>;
+  readonly growth: Pick<GrowthGate, 'limits' | 'fleet'>;
   /** The blueprints that specs can use now. */
   readonly blueprints: () => Promise<BlueprintSet>;
   readonly isKept: BlueprintChoice['isKept'];
@@ -150,7 +153,7 @@ export class SpecChecker {
 
   /**
    * Parses and checks a spec. `hidden`: what its problems must not reveal.
-   * @throws ShoalError `invalid_input` with all problems, `resource_exhausted` for an unlicensed feature
+   * @throws ShoalError `invalid_input` with all problems, `resource_exhausted` for an unlicensed feature or site
    */
   async check(
     { spec: text, file, ...request }: SpecText & CheckRequest,
@@ -205,6 +208,7 @@ export class SpecChecker {
       running.some(({ spec }) => runsOn(entryOf(spec.services, name) ?? { nodes: [] }, node));
     await checkEnforcement({ spec, blueprints }, this.#withoutFirewall(), isRunning, document);
     await this.#checkFeatures({ spec, blueprints }, document);
+    this.#checkSites({ spec, blueprints }, document);
     const texts = [...document.oddTexts(), ...warnings].map(formatProblem);
     const faults = faultNotices({ spec, blueprints }).map(noticeText);
     const all = [
@@ -375,14 +379,15 @@ export class SpecChecker {
 
   /**
    * Checks whether an earlier revision fits the current nodes, secrets, certificates and license. `isMixed`: its
-   * services come from several revisions, so their ports may collide.
+   * services come from several revisions, so their ports may collide. `isRequested`: by a person, who can't
+   * exceed the license's sites that way.
    * @throws ShoalError like `check`
    */
   async checkStored(
     content: RevisionContent,
     { spec: text, file }: SpecText,
     hidden?: HiddenNames,
-    isMixed = false,
+    { isMixed = false, isRequested = false } = {},
   ): Promise<void> {
     const document = await parseSpecYaml(text, file);
     const context = { ...this.#context(await this.#running(), hidden), isStored: true };
@@ -392,6 +397,7 @@ export class SpecChecker {
     if (isMixed)
       await checkPorts(content.spec, content.blueprints, this.#deps.nodes.addressedPlaces(), document);
     await this.#checkFeatures(content, document);
+    if (isRequested) this.#checkSites(asWritten(content), document);
   }
 
   /** The text of a revision with the names that its nodes have now. */
@@ -446,6 +452,11 @@ export class SpecChecker {
     }
     const licensed = { name: license.name, features: license.effective.limits.features };
     checkFeatures(wanted, licensed, used, document);
+  }
+
+  #checkSites(wanted: SpecWithBlueprints, document: YamlDocument): void {
+    const { fleet, limits } = this.#deps.growth;
+    checkNewServices(wanted, fleet, limits, document);
   }
 
   /** A node that has never connected has no facts. It refuses the manifest itself if it must. */

@@ -48,6 +48,7 @@ t.test('nodes at too many sites are refused, and accepted with a larger license'
   });
   await parts.license.install(await vendor.issue({ id: 'L-1', tier: 'e-commerce' }), admin);
   await join('p1', 'paris');
+  await apply(controller, specOf('everywhere'));
   await t.rejects(join('r1', 'rome'), {
     code: 'resource_exhausted',
     message:

@@ -172,10 +172,11 @@ function refusedText(problems: LicenseView['problems']): string {
   return `${refused.length} ${refused.every(({ reason }) => reason === 'unreadable') ? 'unreadable' : 'refused'}${ids.length === 0 ? '' : ` (${ids.join(', ')})`}`;
 }
 
-function useText(what: string, { limit, used }: LimitUseView, paint: Palette): string {
+function useText(what: string, { limit, used, uncounted }: LimitUseView, paint: Palette): string {
+  const more = uncounted ? ` (and ${uncounted} for voters)` : '';
   const name = what === '' ? '' : ` ${what}${(limit ?? used) === 1 ? '' : 's'}`;
-  if (limit === null) return what === '' ? `${used}, no limit` : `${used}${name} (no limit)`;
-  const text = `${used} of ${limit}${name}`;
+  if (limit === null) return what === '' ? `${used}${more}, no limit` : `${used}${name} (no limit)`;
+  const text = `${used} of ${limit}${name}${more}`;
   return used > limit ? paint.bad(text) : used === limit ? paint.warn(text) : text;
 }
 

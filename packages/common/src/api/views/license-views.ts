@@ -9,6 +9,8 @@ export interface LimitUseView {
   /** Null: no limit. */
   readonly limit: Integer | null;
   readonly used: Integer;
+  /** Further locations that don't count, because they have only voters or wait for one. Absent: none. */
+  readonly uncounted?: Integer;
 }
 
 /** What a license contains, in short. */

@@ -17,8 +17,8 @@ async function granting(w: World, store = w.store, isShared = false): Promise<(n
     store,
     isShared,
     cluster: { id: 'c1', signingKey },
+    fleet: () => ({ places: [], contents: [] }),
     nodes: {
-      places: () => [],
       holds: new PauseReasons(),
       measured: () => null,
       renewLeases: () => undefined,

@@ -4,6 +4,7 @@ import type { Store } from '../../base/store/store.js';
 import type { ClusterIdentity } from '../../records/cluster/cluster-identity.js';
 import type { EventBus } from '../nodes/event-bus.js';
 import type { Nodes } from '../nodes/nodes.js';
+import type { Fleet } from './growth.js';
 import { GrowthGate } from './growth-gate.js';
 import { Leases } from './leases.js';
 import { LicenseKeeper } from './license-keeper.js';
@@ -25,7 +26,8 @@ export interface ClusterLicenseDeps {
   readonly isShared?: boolean;
   readonly store: Store;
   readonly cluster: Pick<ClusterIdentity, 'id' | 'signingKey'>;
-  readonly nodes: Pick<Nodes, 'places' | 'renewLeases' | 'holds' | 'measured'>;
+  readonly nodes: Pick<Nodes, 'renewLeases' | 'holds' | 'measured'>;
+  readonly fleet: () => Fleet;
   readonly events: Pick<EventBus, 'publish'>;
   readonly logger: Logger;
 }
@@ -42,7 +44,7 @@ export interface ClusterLicense {
  * node gets a new lease immediately.
  */
 export async function openClusterLicense(deps: ClusterLicenseDeps): Promise<ClusterLicense> {
-  const { config, store, cluster, nodes, events, logger } = deps;
+  const { config, store, cluster, nodes, fleet, events, logger } = deps;
   const clock = await StoredClock.open({ store, read: deps.readClock, logger });
   if (deps.isShared) clock.bridge(handoverMs);
   const license = await LicenseKeeper.open({
@@ -53,7 +55,7 @@ export async function openClusterLicense(deps: ClusterLicenseDeps): Promise<Clus
     installsFile: deps.isShared === true,
     leaseTtlMs: config.leaseTtlMs,
     clock,
-    places: () => nodes.places(),
+    fleet,
     logger,
   });
   // The trusted time lags on another host and after downtime. Leases granted since the last backup have
@@ -70,7 +72,7 @@ export async function openClusterLicense(deps: ClusterLicenseDeps): Promise<Clus
   });
   const growth = new GrowthGate({
     limits: () => ({ name: license.name, ...license.effective.limits }),
-    places: () => nodes.places(),
+    fleet,
   });
   license.onChange(() => renewLeases({ leases, nodes, logger }, 0));
   license.onLicenseChange((change) =>

@@ -1,11 +1,10 @@
 import { SerialQueue } from '@shoal/common';
 import type { NodePlace } from '../../records/manifests/manifests.js';
-import { checkMove, checkNewNode, type GrowthLimits } from './growth.js';
+import { checkMove, checkNewNode, type Fleet, type GrowthLimits } from './growth.js';
 
 export interface GrowthGateDeps {
   readonly limits: () => GrowthLimits;
-  /** All nodes that are enrolled now. */
-  readonly places: () => readonly NodePlace[];
+  readonly fleet: () => Fleet;
 }
 
 /**
@@ -26,6 +25,10 @@ export class GrowthGate {
     return this.#deps.limits();
   }
 
+  get fleet(): Fleet {
+    return this.#deps.fleet();
+  }
+
   /** How many nodes and moves were refused. */
   get refused(): number {
     return this.#refused;
@@ -36,11 +39,11 @@ export class GrowthGate {
    * @throws ShoalError `resource_exhausted`
    */
   check(node: NodePlace): void {
-    this.#judge(() => checkNewNode(node, this.#deps.places(), this.#deps.limits()));
+    this.#judge(() => checkNewNode(node, this.fleet, this.#deps.limits()));
   }
 
   /**
-   * Runs `body`, which enrolls a node, if the license allows it. The node must be in `places` once `body` has
+   * Runs `body`, which enrolls a node, if the license allows it. The node must be in `fleet` once `body` has
    * resolved.
    *
    * @throws ShoalError `resource_exhausted`, and what `body` throws
@@ -55,7 +58,7 @@ export class GrowthGate {
   /** Like `enroll`, for a node that moves to another site. */
   move<T>(node: NodePlace, body: () => Promise<T>): Promise<T> {
     return this.#queue.run(() => {
-      this.#judge(() => checkMove(node, this.#deps.places(), this.#deps.limits()));
+      this.#judge(() => checkMove(node, this.fleet, this.#deps.limits()));
       return body();
     });
   }

@@ -1,4 +1,4 @@
-import { ShoalError } from '@shoal/common';
+import { createBlueprintSet, ShoalError, type SpecContent } from '@shoal/common';
 import t from 'tap';
 import { checkMove, checkNewNode, type GrowthLimits } from './growth.js';
 
@@ -7,6 +7,11 @@ const places = [
   { name: 'b', site: 'paris' },
   { name: 'c', site: 'paris' },
 ];
+const everywhere: SpecContent = {
+  spec: { services: { web: { blueprint: 'web', nodes: 'all' } } },
+  blueprints: createBlueprintSet([]),
+};
+const fleet = { places, contents: [everywhere] };
 const limits = (part: Partial<GrowthLimits>): GrowthLimits => ({
   ...{ name: 'the license L-1 (premium)', nodes: null, sites: null },
   ...part,
@@ -25,7 +30,7 @@ function refusal(body: () => void): string {
 
 t.test('the limit on nodes is checked before the limit on sites', async (t) => {
   const at = (site: string, part: Partial<GrowthLimits>) =>
-    refusal(() => checkNewNode({ name: 'd', site }, places, limits(part)));
+    refusal(() => checkNewNode({ name: 'd', site }, fleet, limits(part)));
   t.equal(at('rome', {}), 'fine');
   t.equal(at('rome', { nodes: 4, sites: 3 }), 'fine');
   t.equal(
@@ -45,7 +50,7 @@ t.test('the limit on nodes is checked before the limit on sites', async (t) => {
 
 t.test('a node can move within the limits, and the last node of a site frees that site', async (t) => {
   const move = (name: string, site: string) =>
-    refusal(() => checkMove({ name, site }, places, limits({ sites: 2, nodes: 1 })));
+    refusal(() => checkMove({ name, site }, fleet, limits({ sites: 2, nodes: 1 })));
   t.equal(move('a', 'rome'), 'fine');
   t.equal(move('b', 'berlin'), 'fine');
   t.equal(

@@ -1,5 +1,16 @@
-import { counted, listed, ShoalError } from '@shoal/common';
+import {
+  counted,
+  installLicense,
+  listed,
+  problemsError,
+  runsOn,
+  ShoalError,
+  type SpecContent,
+  votersOf,
+  type YamlDocument,
+} from '@shoal/common';
 import type { NodePlace } from '../../records/manifests/manifests.js';
+import { countSites, siteUses } from './site-use.js';
 
 /** The limits of the license in force. */
 export interface GrowthLimits {
@@ -10,17 +21,20 @@ export interface GrowthLimits {
   readonly nodes: number | null;
 }
 
-/** The sites that have nodes, sorted. */
-export function sitesOf(places: readonly NodePlace[]): string[] {
-  return [...new Set(places.map(({ site }) => site))].sort();
+/** What the limits are compared with. */
+export interface Fleet {
+  /** All enrolled nodes. */
+  readonly places: readonly NodePlace[];
+  /** The specs that run or are being rolled out, as written. */
+  readonly contents: readonly SpecContent[];
 }
 
 /**
- * Checks whether a node can join the ones in `places`.
+ * Checks whether a node can join.
  * @throws ShoalError `resource_exhausted` if it, or its site, would exceed the limits
  */
-export function checkNewNode(node: NodePlace, places: readonly NodePlace[], limits: GrowthLimits): void {
-  const { name, nodes } = limits;
+export function checkNewNode(node: NodePlace, fleet: Fleet, limits: GrowthLimits): void {
+  const [{ name, nodes }, { places }] = [limits, fleet];
   if (nodes !== null && places.length >= nodes) {
     throw new ShoalError(
       'license-node-limit',
@@ -30,33 +44,74 @@ export function checkNewNode(node: NodePlace, places: readonly NodePlace[], limi
       },
     );
   }
-  checkSite(node, places, limits, "can't join");
+  checkSite(node, fleet, limits, "can't join");
 }
 
 /**
- * Checks whether a node can move to the site in `node`; `places` still has its old site.
+ * Checks whether a node can move to the site in `node`; `fleet` still has its old site.
  * @throws ShoalError `resource_exhausted` if the new site would exceed the limit
  */
-export function checkMove(node: NodePlace, places: readonly NodePlace[], limits: GrowthLimits): void {
-  const others = places.filter(({ name }) => name !== node.name);
-  const before = sitesOf(places).length;
-  // Moving the last node of a site frees that site.
-  if (sitesOf([...others, node]).length <= before) return;
-  checkSite(node, places, limits, "can't move");
+export function checkMove(node: NodePlace, fleet: Fleet, limits: GrowthLimits): void {
+  checkSite(node, fleet, limits, "can't move");
 }
 
-function checkSite(node: NodePlace, places: readonly NodePlace[], limits: GrowthLimits, what: string): void {
+function checkSite(node: NodePlace, { places, contents }: Fleet, limits: GrowthLimits, what: string): void {
   const { name, sites } = limits;
-  if (sites === null || places.some(({ site }) => site === node.site)) return;
-  const used = sitesOf(places);
-  if (used.length < sites) return;
+  if (sites === null) return;
+  const before = siteUses(places, contents);
+  // Moving the last node of a site frees that site.
+  const after = siteUses([...places.filter((other) => other.name !== node.name), node], contents);
+  const count = countSites(after, sites);
+  if (count <= sites || (count <= countSites(before, sites) && after.size <= before.size)) return;
+  const used = [...before].flatMap(([site, use]) => (use === 'voters' ? [] : site)).sort();
+  const asVoter =
+    sites > 1 && after.get(node.site) === 'services'
+      ? ' To add it as a voter, first change the services that would run on it, such as those with "nodes: all".'
+      : '';
   throw new ShoalError(
     'license-site-limit',
     `Node "${node.name}" at location "${node.site}" ${what}: ${name} allows ${counted(sites, 'location')}, in use: ${listed(used, named)}`,
     {
-      hint: 'On the controller, install a license for more locations (shoal license install FILE), or set node.site in agent.yaml to a location that is in use. The host then joins automatically.',
+      hint: `On the controller, install a license for more locations (shoal license install FILE), or set node.site in agent.yaml to a location that is in use.${asVoter} The host then joins automatically.`,
     },
   );
+}
+
+/**
+ * Checks a spec that gives a site its first service. It may keep all that one of the fleet's specs uses.
+ * @throws ShoalError `resource_exhausted` with each such service and its position in `source`
+ */
+export function checkNewServices(
+  wanted: SpecContent,
+  { places, contents }: Fleet,
+  { name, sites }: Omit<GrowthLimits, 'nodes'>,
+  source: YamlDocument,
+): void {
+  if (sites === null) return;
+  const after = siteUses(places, [wanted]);
+  const count = countSites(after, sites);
+  if (count <= sites) return;
+  const added = (contents.length === 0 ? [[]] : contents.map((content) => [content])).map((running) => {
+    const before = siteUses(places, running);
+    if (count <= countSites(before, sites)) return [];
+    return places.filter(({ site }) => after.get(site) === 'services' && before.get(site) !== 'services');
+  });
+  if (added.some((nodes) => nodes.length === 0)) return;
+  const problems = Object.entries(wanted.spec.services).flatMap(([key, service]) => {
+    const voters = votersOf(service, wanted.blueprints.get(service.blueprint));
+    const nodes = added.flat().filter((node) => runsOn(service, node) && !voters.includes(node.name));
+    if (nodes.length === 0) return [];
+    const where = listed([...new Set(nodes.map(({ site }) => site))].sort(), named);
+    return {
+      message: `services.${key}: with it in ${where}, ${count} locations would count, but ${name} allows ${sites}`,
+      path: `/services/${key}/nodes`,
+      position: source.positionOf(['services', key, 'nodes'], 'value'),
+    };
+  });
+  throw problemsError(problems, 'license-site-limit', {
+    hint: "A location with only voters doesn't count. Leave its nodes out of other services, or install a license for more locations (shoal license install FILE).",
+    actions: [installLicense('Install a license')],
+  });
 }
 
 /** How many sites a message names. */

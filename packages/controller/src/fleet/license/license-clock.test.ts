@@ -31,7 +31,7 @@ async function world(t: Test, wall = start) {
       ...{ store, clusterId: 'c1', trust: vendor.trust, clock: kept, logger },
       ...(file === undefined ? {} : { file }),
       leaseTtlMs: undefined,
-      places: () => [],
+      fleet: () => ({ places: [], contents: [] }),
     });
     t.teardown(() => keeper.stop());
     return keeper;

@@ -12,7 +12,6 @@ import {
 import type { Actor } from '../../base/callers/actor.js';
 import type { Store, Write } from '../../base/store/store.js';
 import { auditWrite } from '../../records/audit/audit.js';
-import type { NodePlace } from '../../records/manifests/manifests.js';
 import { type LicenseCondition, licenseConditions } from './conditions.js';
 import {
   type EffectiveLicense,
@@ -21,6 +20,7 @@ import {
   type JudgedLicense,
   nameOf,
 } from './effective-license.js';
+import type { Fleet } from './growth.js';
 import {
   findInstalled,
   installedWrites,
@@ -57,8 +57,7 @@ export interface LicenseKeeperDeps {
   readonly clock: StoredClock;
   /** Upper limit for the term of leases from the configuration, ms. */
   readonly leaseTtlMs: number | undefined;
-  /** All enrolled nodes. */
-  readonly places: () => readonly NodePlace[];
+  readonly fleet: () => Fleet;
   readonly logger: Logger;
 }
 
@@ -361,8 +360,8 @@ export class LicenseKeeper {
   }
 
   #context(time: LicenseTime = this.#deps.clock): LicenseViewContext {
-    const { places, leaseTtlMs } = this.#deps;
-    return { places: places(), refusedMoves: this.#refusedMoves, leaseTtlMs, time };
+    const { fleet, leaseTtlMs } = this.#deps;
+    return { ...fleet(), refusedMoves: this.#refusedMoves, leaseTtlMs, time };
   }
 
   #termMs(): number {

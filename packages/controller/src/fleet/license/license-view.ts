@@ -7,18 +7,16 @@ import {
   type LicenseView,
   type LicenseWarningView,
 } from '@shoal/common';
-import type { NodePlace } from '../../records/manifests/manifests.js';
 import type { EffectiveLicense } from './effective-license.js';
-import { sitesOf } from './growth.js';
+import type { Fleet } from './growth.js';
 import { leaseTermMs } from './leases.js';
+import { countSites, siteUses } from './site-use.js';
 import type { StoredClock } from './stored-clock.js';
 import { summaryOf } from './summary.js';
 import { licenseWarnings } from './warnings.js';
 
 /** What the view of a license depends on besides the license. */
-export interface LicenseViewContext {
-  /** All enrolled nodes. */
-  readonly places: readonly NodePlace[];
+export interface LicenseViewContext extends Fleet {
   /** Why the license doesn't allow nodes to move to their configured sites, by node. */
   readonly refusedMoves: ReadonlyMap<string, string>;
   /** Upper limit for the term of leases from the configuration, ms. */
@@ -29,7 +27,7 @@ export interface LicenseViewContext {
 /** Everything about the license that needs attention. */
 export function warningsOf(
   effective: EffectiveLicense,
-  { places, refusedMoves, time }: LicenseViewContext,
+  { places, contents, refusedMoves, time }: LicenseViewContext,
 ): readonly LicenseWarningView[] {
   const names = new Set(places.map(({ name }) => name));
   return licenseWarnings({
@@ -37,15 +35,17 @@ export function warningsOf(
     now: time.now,
     doubt: time.doubt,
     nodes: places.length,
-    sites: sitesOf(places),
+    sites: countSites(siteUses(places, contents), effective.limits.sites),
     refusedMoves: [...refusedMoves].filter(([name]) => names.has(name)).map(([node, why]) => ({ node, why })),
   });
 }
 
 /** The license as operations return it. */
 export function licenseView(effective: EffectiveLicense, context: LicenseViewContext): LicenseView {
-  const { places, leaseTtlMs } = context;
+  const { places, contents, leaseTtlMs } = context;
   const { tier, limits, license, status, state, next, gap, coveredUntil, problems } = effective;
+  const uses = siteUses(places, contents);
+  const used = countSites(uses, limits.sites);
   return {
     tier,
     licenseId: license?.id ?? null,
@@ -55,7 +55,7 @@ export function licenseView(effective: EffectiveLicense, context: LicenseViewCon
     expiresAt: status?.expiresAt ?? null,
     graceEndsAt: status?.graceEndsAt ?? null,
     limits: {
-      sites: { limit: limits.sites, used: sitesOf(places).length },
+      sites: { limit: limits.sites, used, ...(used < uses.size && { uncounted: uses.size - used }) },
       nodes: { limit: limits.nodes, used: places.length },
       features: limits.features,
       service: limits.service,

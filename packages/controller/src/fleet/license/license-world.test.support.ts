@@ -67,7 +67,7 @@ export async function world(t: Test): Promise<World> {
         ...{ store, clusterId, trust, clock, logger },
         ...(file === undefined ? {} : { file }),
         leaseTtlMs: undefined,
-        places: () => places,
+        fleet: () => ({ places, contents: [] }),
       });
       keeper.onLicenseChange((change) => changes.push(change));
       t.teardown(() => keeper.stop());

@@ -109,7 +109,8 @@ export class LicensingLeaders {
       readClock: () => ({ wall: this.#now + ahead, bootId, bootTime: this.#now }),
       store,
       cluster: { id: cluster, signingKey },
-      nodes: { places: () => [], renewLeases: () => undefined } as never,
+      fleet: () => ({ places: [], contents: [] }),
+      nodes: { renewLeases: () => undefined } as never,
       events: { publish: () => undefined },
       logger,
     });

@@ -61,7 +61,7 @@ export function addLicenseMetrics(
     'Number of locations and nodes that the license allows; +Inf: no limit.',
     'limit',
   );
-  addUse('shoal_license_used', 'Number of locations and nodes in the cluster.', 'used');
+  addUse('shoal_license_used', 'Number of locations and nodes that count against the license.', 'used');
   addGauge(
     registry,
     'shoal_license_problems',

@@ -19,7 +19,8 @@ export interface LicenseSituation {
   readonly now: number;
   readonly doubt: ClockDoubt | null;
   readonly nodes: number;
-  readonly sites: readonly string[];
+  /** Those that count against the limit. */
+  readonly sites: number;
   /** Nodes whose configured site has no room in the license, and why. */
   readonly refusedMoves: readonly { readonly node: string; readonly why: string }[];
 }
@@ -173,10 +174,10 @@ function overLimits({ effective, nodes, sites }: LicenseSituation): Draft[] {
       code: 'license-nodes-exceeded',
       text: `${nodes} nodes are enrolled, but ${name} allows ${limits.nodes}. They keep running; no other node can join`,
     });
-  if (limits.sites !== null && sites.length > limits.sites)
+  if (limits.sites !== null && sites > limits.sites)
     drafts.push({
       code: 'license-sites-exceeded',
-      text: `Nodes are at ${sites.length} locations, but ${name} allows ${limits.sites}. They keep running; no other location can be added`,
+      text: `Nodes are at ${sites} locations, but ${name} allows ${limits.sites}. They keep running; no other location can be added`,
     });
   return drafts;
 }

@@ -70,6 +70,7 @@ interface Transition {
 export class Rollouts {
   readonly #deps: RolloutsDeps;
   readonly #listeners: (() => void)[] = [];
+  readonly #successListeners: (() => void)[] = [];
   readonly changes: ServiceChanges;
   #head: Head = { latest: 0, active: 0 };
   #versions: ServiceVersions;
@@ -273,6 +274,11 @@ export class Rollouts {
     this.#listeners.push(listener);
   }
 
+  /** Called when a rollout has succeeded. Listeners must not throw. */
+  onSuccess(listener: () => void): void {
+    this.#successListeners.push(listener);
+  }
+
   /** Stores the next state of a current rollout, together with `writes`, then acts on it. */
   async put({ state, targets: changes }: Advance, writes: readonly Write[] = []): Promise<void> {
     const before = this.find(state.revision);
@@ -284,6 +290,7 @@ export class Rollouts {
     const { services: _, ...rest } = this.#head;
     const head = succeeds ? { ...rest, ...(await this.changes.goodAfter(state)) } : undefined;
     await this.#mustStore({ states: [state], targets, writes, ...(head && { head }) }, state.revision);
+    if (succeeds) for (const listener of this.#successListeners) listener();
   }
 
   /** Returns whether a node has a service in a prepared revision. If that can't be compiled for it, it may. */

@@ -59,7 +59,7 @@ async function setup(limits: GrowthLimits = unlimited): Promise<{
     now: clock.now,
   });
   const places: NodePlace[] = [];
-  const growth = new GrowthGate({ limits: () => limits, places: () => places });
+  const growth = new GrowthGate({ limits: () => limits, fleet: () => ({ places, contents: [] }) });
   const enrollment = new Enrollment(
     {
       store,

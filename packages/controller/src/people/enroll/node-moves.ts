@@ -21,7 +21,7 @@ export interface NodeMovesDeps {
   readonly license: Pick<LicenseKeeper, 'moveRefused' | 'onChange'>;
   readonly manifests: Pick<Manifests, 'content'>;
   readonly targets: Pick<Targets, 'get'>;
-  readonly rollouts: Pick<Rollouts, 'versions' | 'current'>;
+  readonly rollouts: Pick<Rollouts, 'versions' | 'current' | 'onSuccess'>;
   readonly logger: Logger;
   readonly now: () => number;
 }
@@ -38,8 +38,10 @@ export class NodeMoves {
 
   constructor(deps: NodeMovesDeps) {
     this.#deps = deps;
-    const { license, nodes } = deps;
+    const { license, nodes, rollouts } = deps;
     license.onChange(() => this.#tryAgain());
+    // A site counts by what runs there.
+    rollouts.onSuccess(() => this.#tryAgain());
     const forgetRemoved = (node: string): void => {
       if (nodes.has(node)) return;
       this.#settled(node);

@@ -41,7 +41,7 @@ export interface HostChecksDeps {
   readonly network: Pick<ClusterNetwork, 'plan' | 'listing'>;
   readonly rollouts: Pick<Rollouts, 'versions'>;
   readonly manifests: Pick<Manifests, 'content'>;
-  readonly growth: Pick<GrowthGate, 'limits'>;
+  readonly growth: Pick<GrowthGate, 'limits' | 'fleet'>;
   readonly packages: Pick<Packages, 'forHost'>;
   readonly now: () => number;
 }
@@ -62,7 +62,7 @@ export class HostChecks {
     const places = input.hosts.map((host) => ({ site: 'default', ...host }));
     for (const { site } of places) checkSiteName(site);
     const { limits } = growth;
-    const exceeded = exceededLimits(places, nodes.places(), limits);
+    const exceeded = exceededLimits(places, growth.fleet, limits);
     // A firewall may be why the newest revision was rolled back.
     const inboundOn = await this.#inbound([...goodRevisions, latest], places);
     const hosts: PlannedHostView[] = [];

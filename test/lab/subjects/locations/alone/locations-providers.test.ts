@@ -39,6 +39,7 @@ const cluster = await createCluster({
   layers: Object.fromEntries(names.map((name) => [name, layer])),
   binds: { '/mnt/mirror': (await keycloakFiles()).mirror },
   isPublic: true,
+  license: { tier: 'e-commerce' },
   sites,
 });
 const { lab, controller, nodes } = cluster;

@@ -592,7 +592,7 @@ export const controllerReasons = {
   'gossip-key-rotation-finishing': 'failed_precondition',
   /** The license allows no further node. */
   'license-node-limit': 'resource_exhausted',
-  /** The license allows no further location. */
+  /** The license allows no further location, for a node or for a spec's services. */
   'license-site-limit': 'resource_exhausted',
   /** No license is installed. */
   'license-none': 'not_found',
