@@ -1,4 +1,10 @@
-import { type Browser, type BrowserContext, chromium, type Page } from 'playwright-core';
+import {
+  type Browser,
+  type BrowserContext,
+  type BrowserContextOptions,
+  chromium,
+  type Page,
+} from 'playwright-core';
 import type { Test } from 'tap';
 
 const executablePath = '/usr/bin/chromium';
@@ -33,10 +39,11 @@ export async function launchBrowser(t: Test, program: string = executablePath): 
  * Opens a page with its own session. Errors from the API and lost connections are part of the tests; anything
  * else is a problem.
  */
-export async function openPage(browser: Browser): Promise<Watched> {
+export async function openPage(browser: Browser, options: BrowserContextOptions = {}): Promise<Watched> {
   const context = await browser.newContext({
     viewport: { width: 1280, height: 800 },
     reducedMotion: 'reduce',
+    ...options,
   });
   const page = await context.newPage();
   page.setDefaultTimeout(90_000);

@@ -103,18 +103,10 @@ async function identity(t: Test, story: Story): Promise<void> {
     await page.getByRole('checkbox', { name: part }).check();
   await field(page, 'Its addresses').fill('balancer');
   await field(page, 'Realm').fill(markup);
-  await field(page, 'Client secret for this console').fill('two words');
   await field(page, 'Suffix').fill('example.org');
   await field(page, 'Shared folders').fill('uploads');
   await field(page, 'Version').fill('25');
-  t.match(await refused(page), [
-    /^Its addresses/,
-    /^Realm/,
-    /^Client secret/,
-    /^Suffix/,
-    /^Shared folders/,
-    /^Version/,
-  ]);
+  t.match(await refused(page), [/^Its addresses/, /^Realm/, /^Suffix/, /^Shared folders/, /^Version/]);
   t.equal(await page.locator('main img').count(), 0);
   await checkLooks(t, page, 'recipe-identity');
   await field(page, 'Its addresses').fill('192.0.2.0/24');
@@ -123,13 +115,11 @@ async function identity(t: Test, story: Story): Promise<void> {
   await field(page, 'Custom schema').fill("objectclass ( 1.3.6.1.4.1.32473.3 NAME 'token' MUST cn )");
   await field(page, 'Shared folders').fill('/srv/uploads\n/srv/metadata');
   await page.getByRole('checkbox', { name: /^Choose Keycloak/ }).uncheck();
-  await field(page, 'Client secret for this console').fill('only-I-know-this');
   const yaml = await planned(page, 'id-ldap opens port 636');
   const blueprints = [...yaml.matchAll(/blueprint: ([a-z]+)/g)].map(([, name]) => name);
   t.same(blueprints.sort(), ['files', 'keycloak', 'openldap', 'postgresql', 'redis']);
-  for (const text of ["NAME 'token'", '192.0.2.0/24', '/srv/metadata', '/api/v1/sso/callback'])
-    t.match(yaml, text);
-  t.notMatch(yaml, /only-I-know-this|version:/);
+  for (const text of ["NAME 'token'", '192.0.2.0/24', '/srv/metadata']) t.match(yaml, text);
+  t.notMatch(yaml, /version:/);
   t.equal(await page.getByText(/^\d+ warning/).count(), 0);
   t.equal(await page.getByText(/opens port (80|443)\b/).count(), 0);
 }

@@ -126,12 +126,13 @@ sso.issuer:
   description: The provider's issuer URL, exactly as in its discovery document.
   examples: ["https://id.example.com/realms/staff"]
 sso.clientId: The client ID under which the console is registered at the provider.
+sso.keycloak: The Keycloak service of this cluster that has the client in its parameter logins. Shoal takes the secret from there, and also trusts the cluster's CA.
 sso.clientSecretFile: File with the client's secret.
 sso.clientAuth: "How the client secret is sent to the provider's token endpoint. Default: basic."
 sso.register: Let the controller create its own client at the provider, by dynamic client registration.
 sso.registrationTokenFile: File with the initial access token for the registration.
 sso.caFile: File with the PEM certificates to trust for the provider.
-sso.scopes: "Scopes to request besides openid. Default: profile, email."
+sso.scopes: "Scopes to request besides openid. Default: profile, email; with keycloak, none."
 sso.loginParameters:
   description: Query parameters to add to the URL of the provider's login page.
   examples: [{ access_type: offline, prompt: consent }]

@@ -52,6 +52,7 @@ export async function startKeycloak(t: Test, host: string): Promise<Keycloak> {
       JAVA_OPTS: javaOptions,
       // It would otherwise look for SSSD on the machine's own D-Bus.
       DBUS_SYSTEM_BUS_ADDRESS: `unix:path=${home}/no-bus`,
+      KC_PROXY_HEADERS: 'xforwarded',
       KC_BOOTSTRAP_ADMIN_USERNAME: admin.username,
       KC_BOOTSTRAP_ADMIN_PASSWORD: admin.password,
       KC_BOOTSTRAP_ADMIN_CLIENT_ID: 'shoal',

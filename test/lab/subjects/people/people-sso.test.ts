@@ -9,6 +9,7 @@ import { checkLooks } from '../../../browser/looks.js';
 import { button, heading, password, section } from '../../../browser/story.js';
 import { loginCode, onLaptop } from '../../../laptop.js';
 import { type Keycloak, startKeycloak } from '../../cluster/keycloak.js';
+import { startKeycloakService } from '../../cluster/keycloak-service.js';
 import { procedure } from '../../cluster/procedure.js';
 
 // Each address is another site for the browser, so its rules for cookies apply as in production.
@@ -83,7 +84,7 @@ async function runController(t: Test, keycloak: Keycloak, host: string, token?: 
 const ssoButton = (page: Page) => section(page, 'Log in with Keycloak');
 
 async function logIn(browser: Browser, address: string, name: Person): Promise<Watched> {
-  const watched = await openPage(browser);
+  const watched = await openPage(browser, { ignoreHTTPSErrors: true });
   const { page } = watched;
   await page.goto(address);
   await ssoButton(page).click();
@@ -99,6 +100,107 @@ function userOf(page: Page): Promise<{ role: string } | null> {
   return page.evaluate("fetch('/api/v1/session').then((answer) => answer.json()).then(({ user }) => user)");
 }
 
+/** `ann` is in the console's default group, and `bob` in a subgroup of the same name. */
+const company = {
+  realm: 'company',
+  enabled: true,
+  groups: [{ name: 'shoal-admins' }, { name: 'sales', subGroups: [{ name: 'shoal-admins' }] }],
+  users: realm.users.map(({ id: _id, realmRoles: _roles, ...user }) => ({
+    ...user,
+    groups: { ann: ['/shoal-admins'], bob: ['/sales/shoal-admins'] }[user.username] ?? [],
+  })),
+};
+
+const specWith = (publicUrl: string) => `cluster: shoal
+rollout: { watch: 0s }
+create:
+  secrets: [password]
+  certificates: { id: { hosts: [keycloak.internal] } }
+services:
+  id:
+    blueprint: keycloak
+    nodes: [id-1]
+    params:
+      publicUrl: ${publicUrl}
+      certificate: { certificate: id }
+      databasePassword: { secret: password }
+      adminPassword: { secret: password }
+      automationSecret: { secret: password }
+      realms: { shop: {}, company: {} }
+`;
+
+async function oneButton(t: Test, keycloak: Keycloak, browser: Browser): Promise<void> {
+  await keycloak.admin('POST', '', company);
+  const { controller, publicUrl, provide } = await startKeycloakService(t, keycloak);
+  const [url, home] = [`http://${controller.addresses.http}`, t.testdirName];
+  const shoal = async (line: string) => {
+    const { code, text } = await onLaptop(t, home, `--credentials ${controller.credentialsFile} ${line}`)
+      .ended;
+    t.comment(`shoal ${line}\n${text}`);
+    return { code, text };
+  };
+  await writeFile(join(home, 'id.yaml'), specWith(publicUrl));
+  t.has(await shoal('apply id.yaml'), { code: 0 });
+  const { page, problems } = await openPage(browser);
+  await page.goto(controller.firstRunUrl ?? '');
+  await page.getByLabel('Password', { exact: true }).fill(password);
+  await page.getByLabel('Repeat password').fill(password);
+  await button(page, 'Create administrator').click();
+  await section(page, 'Settings').waitFor();
+  await page.goto(`${url}/single-sign-on`);
+  const offer = button(page, 'Use the cluster’s Keycloak…');
+  await offer.waitFor();
+  await checkLooks(t, page, 'sso-keycloak-offer');
+  await offer.click();
+  await page.getByLabel('Realm', { exact: true }).selectOption('company in id');
+  await checkLooks(t, page, 'sso-keycloak-choice');
+  await button(page, 'Review…').click();
+  await page.getByText('no problems found').waitFor();
+  await checkLooks(t, page, 'sso-keycloak-review');
+  await button(page, /^Apply$/).click();
+  await page.getByText(/^id is (ready|rolled out)/).waitFor();
+  await checkLooks(t, page, 'sso-keycloak-rollout');
+  await page.keyboard.press('Escape');
+  await page.getByText(`${publicUrl}/realms/company`).waitFor();
+  await offer.waitFor({ state: 'detached' });
+  await checkLooks(t, page, 'sso-keycloak-on');
+  t.same(problems, []);
+  await provide();
+
+  for (const name of ['guest', 'bob'] as const) {
+    const { page, context } = await logIn(browser, url, name);
+    await page.getByText('Your account has no role in Shoal').waitFor();
+    t.equal(await userOf(page), null, `${name} gets no role`);
+    await context.close();
+  }
+  const ann = await logIn(browser, url, 'ann');
+  await button(ann.page, 'sso:ann').click();
+  await controller.parts.sso.current?.check();
+  t.has(await userOf(ann.page), { role: 'admin' }, 'also after her tokens are renewed');
+  t.same(controller.parts.sso.current?.notices(), []);
+  await button(ann.page, 'Log out').click();
+  await ssoButton(ann.page).waitFor();
+  const [{ id }] = await keycloak.admin<[{ id: string }]>('GET', '/company/users?username=ann');
+  t.same(await keycloak.admin('GET', `/company/users/${id}/sessions`), [], 'she is logged out at Keycloak');
+
+  t.has(await shoal('settings reset sso'), { code: 0 });
+  t.has(await shoal('revision restore 1'), { code: 0 });
+  t.match(await shoal('settings keycloak'), { code: 2, text: '--service id --realm company' });
+  t.has(await shoal('settings keycloak --realm company --admin-group /sales/shoal-admins'), { code: 0 });
+  await controller.parts.secrets.set('id-console-client', 'another-secret', {
+    name: 'root',
+    role: 'admin',
+    door: 'grpc',
+  });
+  await writeFile(join(home, 'id.yaml'), (await controller.parts.revisions.record(4)).spec);
+  t.has(await shoal('apply id.yaml'), { code: 0 });
+  await provide();
+  const bob = await logIn(browser, url, 'bob');
+  await button(bob.page, 'sso:bob').waitFor();
+  t.has(await userOf(bob.page), { role: 'admin' }, 'set up by command, and with a new secret');
+  await Promise.all([page, ann.page, bob.page].map((one) => one.context().close()));
+}
+
 t.test('single sign-on with Keycloak', { skip: needs('chromium') }, async (t) => {
   t.testdir();
   const keycloak = await startKeycloak(t, hosts.keycloak);
@@ -109,6 +211,10 @@ t.test('single sign-on with Keycloak', { skip: needs('chromium') }, async (t) =>
   const url = await runController(t, keycloak, hosts.configured);
   const registered = await runController(t, keycloak, hosts.registered, token);
   const browser = await launchBrowser(t);
+
+  await t.test("the cluster's Keycloak needs one button, or one command", (t) =>
+    oneButton(t, keycloak, browser),
+  );
 
   for (const [client, address] of Object.entries({ configured: url, registered })) {
     await t.test(`login, role and logout with a ${client} client`, async (t) => {

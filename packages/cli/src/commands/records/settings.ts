@@ -11,6 +11,7 @@ import { readSpec } from '../../tasks/blueprint/read-spec.js';
 import { defaultsText } from '../../tasks/upgrade/text.js';
 import { action, type CommandContext } from '../../terminal/context.js';
 import { printable } from '../../terminal/output/text.js';
+import { addKeycloakLoginCommand } from './keycloak-login.js';
 
 const note = `
 The keys are the same as in controller.yaml, but you give a secret itself instead of the file that contains it.
@@ -46,7 +47,7 @@ async function enable(context: CommandContext, given: string[], { all }: { all?:
   context.show(answer, defaultsText);
 }
 
-/** `shoal settings show|set|reset|defaults|enable`. */
+/** `shoal settings show|set|reset|keycloak|defaults|enable`. */
 export function addSettingsCommands(program: Command): void {
   const settings = program
     .command('settings')
@@ -77,6 +78,7 @@ export function addSettingsCommands(program: Command): void {
     .description("Remove a section's stored settings, including their secrets")
     .addArgument(section())
     .action(action((context, name: SettingsName) => set(context, name, {})));
+  addKeycloakLoginCommand(settings);
   settings
     .command('defaults')
     .description('List the safety settings with their values')

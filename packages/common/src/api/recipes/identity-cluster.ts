@@ -60,15 +60,6 @@ const realmQuestions: readonly Question[] = [
   },
 ];
 
-const consoleQuestion: Question = {
-  key: 'clientSecret',
-  label: 'Client secret for this console',
-  kind: 'password',
-  hint: 'Optional. Adds the client shoal-console. Enter both later in Settings, Single sign-on.',
-  mistake: (text) => (/\s/.test(text) ? 'Single sign-on needs a secret without spaces' : undefined),
-  at: /\/definition\/clients/,
-};
-
 const directoryQuestions: readonly Question[] = [
   {
     key: 'directory',
@@ -163,34 +154,16 @@ function usableDatabases(around: RecipeContext, nodes: NodeSelector): NamedServi
   return databaseServices(around).filter((service) => !mapped.includes(hostnameOf(service)));
 }
 
-/** Its tokens have the claim `groups`, in which the console looks for roles. */
-function consoleClient(url: string, secret: object): object {
-  const config = { 'claim.name': 'groups', 'full.path': 'false', 'id.token.claim': 'true' };
-  return {
-    clientId: 'shoal-console',
-    secret,
-    redirectUris: [`${url}/api/v1/sso/callback`],
-    attributes: { 'post.logout.redirect.uris': `${url}/` },
-    protocolMappers: [
-      { name: 'groups', protocol: 'openid-connect', protocolMapper: 'oidc-group-membership-mapper', config },
-    ],
-  };
-}
-
 /** The parameter `realms`, and its signing keys. */
 function addRealm(builder: RecipeBuilder, directory: object | undefined): object {
-  const { realm = '', clientSecret } = builder.texts;
-  const { consoleUrl, spec } = builder.around;
+  const { realm = '' } = builder.texts;
+  const { spec } = builder.around;
   const used = usedNames(builder.around, 'signingKey');
   const signingKey = freeName(builder.name, (name) => used.has(name));
   if (!Object.hasOwn(spec.signingKeys ?? {}, signingKey))
     builder.set(['signingKeys', signingKey], { rotateEvery: '30d', cacheTime: '5m' });
   const definition = {
     bruteForceProtected: true,
-    ...(consoleUrl &&
-      clientSecret && {
-        clients: [consoleClient(consoleUrl, builder.secret('-console-secret', clientSecret))],
-      }),
   };
   return { [realm]: { signingKey: { signingKey }, ...(directory && { directory }), definition } };
 }
@@ -292,7 +265,6 @@ export const identityCluster: Recipe = {
     databaseQuestion(serviceChoices(usableDatabases(around, nodes), around, nodes)),
     voterQuestion,
     ...realmQuestions,
-    ...(around.consoleUrl ? [consoleQuestion] : []),
     ...directoryQuestions,
     ...otherQuestions.map((question) => ({ ...question, isAdvanced: true })),
   ],

@@ -20,8 +20,6 @@ export interface RecipeContext {
   /** The cluster's nodes. Default: they aren't known. */
   readonly nodes?: readonly (Pick<NodeView, 'name' | 'site' | 'facts'> &
     Partial<Pick<NodeView, 'address'>>)[];
-  /** The console's address, if the user may set up its single sign-on. */
-  readonly consoleUrl?: string | undefined;
 }
 
 /** `isOneMachine` for the nodes of a cluster. */

@@ -8,6 +8,15 @@ import { type Recipe, words } from './recipe.js';
 import { RecipeBuilder } from './recipe-builder.js';
 import { hasSeveralSites, nodesOn } from './spread.js';
 
+export {
+  callbackPath,
+  consoleClientEdits,
+  consoleLoginSettings,
+  defaultAdminGroup,
+  isChosen,
+  type LoginRealm,
+  loginRealms,
+} from './console-login.js';
 export { type Answers, chosenNodes, type Question } from './question.js';
 export {
   type Addition,

@@ -45,17 +45,12 @@ export function attemptOf(
 }
 
 /** Asks the controller. */
-export async function loadBase(
-  attempt: Attempt | undefined,
-  isAdmin: boolean,
-  signal: AbortSignal,
-): Promise<RecipeBase> {
-  const [newest, { secrets }, { certificates }, { nodes }, sso] = await Promise.all([
+export async function loadBase(attempt: Attempt | undefined, signal: AbortSignal): Promise<RecipeBase> {
+  const [newest, { secrets }, { certificates }, { nodes }] = await Promise.all([
     call('spec.edit', { edits: [] }, signal),
     call('secret.list', {}, signal),
     call('certificate.list', {}, signal),
     call('node.list', {}, signal),
-    isAdmin ? call('setting.get', { name: 'sso' }, signal) : undefined,
   ]);
   const { basedOn, content } = newest;
   const undo =
@@ -66,7 +61,6 @@ export async function loadBase(
     spec: base.content,
     secrets: secrets.map(({ name }) => name).filter((name) => !replaceable.includes(name)),
     certificates,
-    consoleUrl: sso?.consoleUrl,
     isOneMachine: shareOneMachine(nodes),
     nodes,
   };

@@ -4,7 +4,6 @@ import { useState } from 'preact/hooks';
 import { useDraft } from '../../data/drafts/use-draft.js';
 import { sentence } from '../../data/lib/format.js';
 import { useQuery } from '../../data/lib/use-query.js';
-import { useRights } from '../../data/state/session.js';
 import { DraftNotice } from '../../ui/draft-notice.js';
 import { QueryResult } from '../../ui/query-result.js';
 import { ChangeOutcome } from '../forms/change-outcome.js';
@@ -15,9 +14,8 @@ import { RecipeQuestions, type Reviewed } from './recipe-questions.js';
 
 /** Adds the services of a recipe: its questions, then the plan, then the rollout. */
 export function RecipeForm({ recipe }: { recipe: Recipe }): JSX.Element {
-  const { role } = useRights();
   const [attempt, setAttempt] = useState<Attempt>();
-  const query = useQuery((signal) => loadBase(attempt, role === 'admin', signal), [attempt]);
+  const query = useQuery((signal) => loadBase(attempt, signal), [attempt]);
   return (
     <>
       <p class="muted">{sentence(recipe.description)}</p>

@@ -7,6 +7,7 @@ import { Section } from '../../ui/page.js';
 import type { SettingField } from '../../ui/settings/setting-fields.js';
 import { SettingsButton } from '../../ui/settings/settings-button.js';
 import { FixedBadge, SettingFacts, type SettingsProps } from '../../ui/settings/stored-settings.js';
+import { KeycloakLoginButton } from './keycloak-login.js';
 
 type Rule = Scope & { readonly value: string; readonly role: Role };
 
@@ -55,6 +56,9 @@ const fields: readonly SettingField[] = [
   },
 ];
 
+/** For the cluster's Keycloak, the spec decides the rest. */
+const keycloakFields = fields.filter(({ path }) => /^(groups\.|defaultRole$|name$|ca$)/.test(path));
+
 const scopedRules = (values: SettingValues) =>
   rules(values).filter(({ sites, services }) => sites ?? services);
 const rules = (values: SettingValues) => (values['roles'] ?? []) as readonly Rule[];
@@ -89,6 +93,7 @@ export function ProviderPanel({
   const isFixed = fixedKeys.length > 0;
   const values = isFixed ? fixed : settings;
   const isOn = 'issuer' in values;
+  const isOwn = 'keycloak' in values;
   return (
     <>
       <Section title="Provider" class="maintenance" aside={isFixed && <FixedBadge />}>
@@ -107,10 +112,11 @@ export function ProviderPanel({
         )}
         {!isFixed && !isProviderUser && (
           <div class="actions">
+            <KeycloakLoginButton view={view} save={save} />
             <SettingsButton
               label={isOn ? 'Change the provider' : 'Set up single sign-on'}
               title="Single sign-on"
-              fields={fields}
+              fields={isOwn ? keycloakFields : fields}
               values={withGroups(settings)}
               save={(edited) => save(withRules(edited))}
             />
@@ -122,15 +128,17 @@ export function ProviderPanel({
           </div>
         )}
       </Section>
-      <Section title="Client at the provider" class="maintenance">
-        <p class="muted">It must be confidential, with the authorization code flow and refresh tokens.</p>
-        <FactList
-          facts={[
-            ['Redirect URI', <code key="login">{consoleUrl}/api/v1/sso/callback</code>],
-            ['After logout', <code key="logout">{consoleUrl}/</code>],
-          ]}
-        />
-      </Section>
+      {!isOwn && (
+        <Section title="Client at the provider" class="maintenance">
+          <p class="muted">It must be confidential, with the authorization code flow and refresh tokens.</p>
+          <FactList
+            facts={[
+              ['Redirect URI', <code key="login">{consoleUrl}/api/v1/sso/callback</code>],
+              ['After logout', <code key="logout">{consoleUrl}/</code>],
+            ]}
+          />
+        </Section>
+      )}
     </>
   );
 }

@@ -20,12 +20,16 @@ const toleranceSeconds = 180;
  * @throws ShoalError `sso-unavailable`, `sso-misconfigured`, or why a file can't be used
  */
 export async function connect(deps: SsoDeps, stopping: AbortSignal): Promise<Provider> {
-  const { settings, key, consoleAddress } = deps;
+  const { settings, key, consoleAddress, keycloak } = deps;
   if (ShoalError.is(key)) throw key;
-  const { clientId } = settings;
+  const { clientId, clientAuth } = settings;
+  const secret =
+    settings.keycloak === undefined ? settings.clientSecretFile : await keycloak.secretOf(settings);
   const { server, options, fetch, isPlain } = await reachProvider(deps, stopping);
   const client =
-    clientId === undefined ? await registeredClient(deps, options) : await givenClient(clientId, settings);
+    clientId === undefined
+      ? await registeredClient(deps, options)
+      : await givenClient(clientId, secret, clientAuth);
   const metadata = { ...client, [oidc.clockTolerance]: toleranceSeconds };
   const config = new oidc.Configuration(server, client.client_id, metadata, authenticationOf(client));
   config[oidc.customFetch] = fetch;
@@ -42,13 +46,14 @@ interface ReachedProvider {
 
 /** Reads the provider's metadata, which changes nothing there. Throws like `connect`. */
 export async function reachProvider(
-  { settings, proxy }: SsoDeps,
+  { settings, proxy, keycloak }: SsoDeps,
   stopping: AbortSignal,
 ): Promise<ReachedProvider> {
   const { caFile } = settings;
   const isPlain = settings.issuer.startsWith('http:');
   const fetch = createProviderFetch({
     ca: caFile && (await readCertificates(caFile)),
+    extraCa: settings.keycloak && (await keycloak.authority()),
     proxy,
     isPlain,
     timeoutMs,
@@ -94,12 +99,13 @@ async function discover(
 
 async function givenClient(
   id: string,
-  { clientSecretFile, clientAuth }: SsoSettings,
+  secret: SecretSource | undefined,
+  clientAuth: SsoSettings['clientAuth'],
 ): Promise<oidc.ClientMetadata> {
   return {
     client_id: id,
     token_endpoint_auth_method: `client_secret_${clientAuth}`,
-    ...(clientSecretFile && { client_secret: await readSecretFile(clientSecretFile) }),
+    ...(secret && { client_secret: await readSecretFile(secret) }),
   };
 }
 

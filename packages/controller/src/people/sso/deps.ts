@@ -3,14 +3,13 @@ import type { Store } from '../../base/store/store.js';
 import type { AuditLog } from '../../records/audit/audit.js';
 import type { Sessions } from '../access/sessions.js';
 import type { Users } from '../access/users.js';
+import type { ClusterKeycloak } from './cluster-keycloak.js';
 import type { SsoSettings } from './settings.js';
-
-/** Where the provider sends the browser after a login. Operators enter it there, so it must never change. */
-export const callbackPath = '/api/v1/sso/callback';
 
 /** What the parts of single sign-on work with. */
 export interface SsoDeps {
   readonly settings: SsoSettings;
+  readonly keycloak: ClusterKeycloak;
   readonly proxy?: ProxySettings | undefined;
   readonly store: Store;
   readonly users: Users;

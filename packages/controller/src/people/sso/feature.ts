@@ -1,13 +1,14 @@
 import { addNoticeCount } from '../../base/metrics/metric-kinds.js';
 import { feature } from '../../records/feature/feature.js';
 import type { FollowSettings } from '../../records/settings/feature.js';
+import { ClusterKeycloak, type ClusterKeycloakDeps } from './cluster-keycloak.js';
 import type { SsoDeps } from './deps.js';
 import { ssoClientKey } from './registration.js';
 import { addSsoRoutes, type SsoRoutesDeps } from './routes.js';
 import { type SsoSettings, ssoSection } from './settings.js';
 import { SignOn } from './sign-on.js';
 
-export interface FeatureDeps extends SsoRoutesDeps {
+export interface FeatureDeps extends SsoRoutesDeps, ClusterKeycloakDeps {
   readonly config: { readonly sso?: SsoSettings };
   readonly sealingKey: SsoDeps['key'];
   readonly followSettings: FollowSettings;
@@ -19,7 +20,7 @@ export const sso = feature({
   storeKeys: [ssoClientKey],
   settings: ssoSection,
   async open(deps: FeatureDeps) {
-    const sso = new SignOn({ ...deps, key: deps.sealingKey });
+    const sso = new SignOn({ ...deps, key: deps.sealingKey, keycloak: new ClusterKeycloak(deps) });
     const stored = await deps.followSettings({
       section: ssoSection,
       // Otherwise another issuer could be sent the secret from the host's file.

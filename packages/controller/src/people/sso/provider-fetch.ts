@@ -15,6 +15,8 @@ export type ProviderFetch = (url: string, request: Outgoing) => Promise<Response
 export interface ProviderFetchOptions {
   /** Trusted certificates as PEM. Undefined: those of the host. */
   readonly ca: string | undefined;
+  /** Trusted in addition. */
+  readonly extraCa?: string | undefined;
   readonly proxy: ProxySettings | undefined;
   /** Whether addresses without TLS are allowed. */
   readonly isPlain: boolean;
@@ -30,6 +32,7 @@ export interface ProviderFetchOptions {
  */
 export function createProviderFetch({
   ca,
+  extraCa,
   proxy,
   isPlain,
   timeoutMs,
@@ -46,7 +49,7 @@ export function createProviderFetch({
         body: body?.toString(),
         proxy,
         variables: 'never',
-        trust: { ca },
+        trust: { ca, extraCa },
         timeoutMs,
         signal: method === 'GET' ? stopping : undefined,
       });

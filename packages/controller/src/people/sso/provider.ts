@@ -1,7 +1,7 @@
 import { ShoalError } from '@shoal/common';
+import { callbackPath } from '@shoal/common/recipes';
 import * as oidc from 'openid-client';
 import { claimAt, LeftOut } from './claims.js';
-import { callbackPath } from './deps.js';
 import { providerError, tokenError } from './provider-error.js';
 import type { SsoSettings } from './settings.js';
 import type { VerifySignature } from './signing-keys.js';

@@ -1,10 +1,11 @@
 import { ShoalError } from '@shoal/common';
+import { callbackPath } from '@shoal/common/recipes';
 import { type ClientMetadata, type DiscoveryRequestOptions, dynamicClientRegistration } from 'openid-client';
 import { byController } from '../../base/callers/actor.js';
 import { readSecretFile } from '../../base/config/secret-file.js';
 import { getJson, putJson } from '../../base/store/json.js';
 import { hashOf } from '../access/secrets.js';
-import { callbackPath, type SsoDeps } from './deps.js';
+import type { SsoDeps } from './deps.js';
 import { providerError } from './provider-error.js';
 import { sealedWith } from './sealed.js';
 

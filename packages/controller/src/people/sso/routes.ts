@@ -1,4 +1,5 @@
 import { ShoalError } from '@shoal/common';
+import { callbackPath } from '@shoal/common/recipes';
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import { RateLimiter } from '../../base/store/rate-limiter.js';
 import { loginEvent } from '../../observe/timeline/request-events.js';
@@ -8,10 +9,10 @@ import { restPrefix } from '../../records/feature/rows.js';
 import { addressGroup } from '../access/address-group.js';
 import { sessionActor } from '../access/sessions.js';
 import { attemptMs, localPage } from './attempts.js';
-import { callbackPath, type SsoDeps } from './deps.js';
+import type { SsoDeps } from './deps.js';
 import type { SignOn } from './sign-on.js';
 
-export interface SsoRoutesDeps extends Omit<SsoDeps, 'settings' | 'key'> {
+export interface SsoRoutesDeps extends Omit<SsoDeps, 'settings' | 'key' | 'keycloak'> {
   readonly timeline: Pick<Timeline, 'add'>;
 }
 
@@ -36,7 +37,7 @@ export function addSsoRoutes(app: FastifyInstance, signOn: SignOn, deps: SsoRout
   const { sessions, consoleAddress, audit, timeline, logger, now } = deps;
   // The login must start at the public URL, or its cookie would be missing on the way back.
   app.get(`${restPrefix}/sso`, async () => ({
-    provider: signOn.current
+    provider: signOn.current?.isOffered
       ? { name: signOn.current.name, loginUrl: `${consoleAddress.url}${loginPath}` }
       : null,
   }));

@@ -22,6 +22,8 @@ export interface SsoSettings {
   readonly issuer: string;
   /** Undefined: the controller registers itself at the provider. */
   readonly clientId?: string;
+  /** The service of this cluster whose `logins` have the client and its secret. Undefined: another provider. */
+  readonly keycloak?: string;
   readonly clientSecretFile?: SecretSource;
   readonly clientAuth: 'basic' | 'post';
   readonly registrationTokenFile?: SecretSource;
@@ -67,6 +69,7 @@ const ssoSchema: JsonSchema = {
       expected: 'an https address, such as https://id.example.com/realms/staff',
     },
     clientId: text,
+    keycloak: text,
     clientSecretFile: path,
     clientAuth: { enum: ['basic', 'post'] },
     register: { type: 'boolean' },
@@ -100,6 +103,9 @@ function mistakeIn(file: SsoFile): string | undefined {
   if (URL.parse(issuer) === null || issuer.includes('/.well-known/')) {
     return `sso.issuer: expected a valid address without /.well-known/, found ${issuer}`;
   }
+  if (file.keycloak !== undefined && (register || clientSecretFile !== undefined)) {
+    return 'sso.keycloak: the client is in the spec; remove register and clientSecretFile';
+  }
   if (register && (clientId ?? clientSecretFile) !== undefined) {
     return 'sso: expected either register, or clientId and clientSecretFile, found both';
   }
@@ -132,14 +138,21 @@ export function readSsoSettings(file: SsoFile): SsoSettings {
   return {
     name: 'single sign-on',
     clientAuth: 'basic',
-    scopes: ['profile', 'email'],
+    // Clients in `logins` have their own mappers, and no scopes.
+    scopes: file.keycloak === undefined ? ['profile', 'email'] : [],
     nameClaim: 'preferred_username',
     roleClaim: 'groups',
     roles: [],
     ...given,
+    ...(file.keycloak !== undefined && file.roleClaim === undefined && { roles: withGroupPaths(file.roles) }),
     gracePeriodMs,
     ...(checkEvery && { checkEveryMs: readCheckEvery(checkEvery, gracePeriod) }),
   };
+}
+
+/** These clients get a group's whole path, so that a subgroup of the same name doesn't match. */
+function withGroupPaths(roles: readonly RoleRule[] = []): RoleRule[] {
+  return roles.map((rule) => ({ ...rule, value: rule.value.replace(/^\/?/, '/') }));
 }
 
 function readCheckEvery(checkEvery: string, gracePeriod: string): number {

@@ -39,6 +39,10 @@ export class SignOn {
       );
     }
     if (settings === undefined) return;
+    const { keycloak } = this.#deps;
+    if (keycloak.stateOf(settings) === 'missing') throw keycloak.missing(settings);
+    // It may not answer before its rollout ends. The status reports if it doesn't then.
+    if (settings.keycloak !== undefined) return;
     const { reachProvider } = await import('./connect.js');
     await reachProvider({ ...this.#deps, settings }, new AbortController().signal);
   }

@@ -41,6 +41,11 @@ export class SingleSignOn {
     this.#checks = new SessionChecks(deps);
   }
 
+  /** False while a Keycloak of the cluster has no client for the console. */
+  get isOffered(): boolean {
+    return this.#deps.keycloak.stateOf(this.#deps.settings) === 'ready';
+  }
+
   /** Starts the regular checks, without waiting for the provider. The public URL must be known. */
   start(): void {
     const { checkEveryMs = checkMs } = this.#deps.settings;
@@ -133,8 +138,9 @@ export class SingleSignOn {
   }
 
   #report(error: ShoalError | undefined): void {
-    const { logger, now } = this.#deps;
-    const message = error && plainText(error.message, 500);
+    const { logger, now, keycloak, settings } = this.#deps;
+    const isEarly = keycloak.stateOf(settings) === 'rolling-out';
+    const message = error && !isEarly ? plainText(error.message, 500) : undefined;
     if (message === this.#problem?.message || this.#stopping.signal.aborted) return;
     this.#problem = message === undefined ? undefined : { since: this.#problem?.since ?? now(), message };
     if (message === undefined) logger.info('single sign-on works again');

@@ -6,8 +6,8 @@ export interface OutsideUse {
   readonly name: string;
   /** Default: the newest. */
   readonly version?: string | undefined;
-  readonly purpose: 'registry-login' | 'acme-binding' | 'off-site-backups';
-  /** A registry's host and port, a CA's directory, or a bucket. */
+  readonly purpose: 'registry-login' | 'acme-binding' | 'off-site-backups' | 'single-sign-on';
+  /** A registry's host and port, a CA's directory, a bucket, or an issuer. */
   readonly to: string;
 }
 

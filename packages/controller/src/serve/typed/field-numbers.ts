@@ -316,7 +316,7 @@ export const fieldNumbers: FieldNumbers = {
   'LicensesInstallRequest': 'text',
   'LicensesPreviewRequest': 'text',
   'LicensesRemoveRequest': 'id',
-  'LimitUse': 'limit used',
+  'LimitUse': 'limit used uncounted',
   'ListedBackend': 'name percent servers service',
   'ListedController': 'host addresses name role version started_at',
   'ListedController.Role': 'leader follower offline unknown standby waiting',

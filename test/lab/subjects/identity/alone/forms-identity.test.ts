@@ -19,7 +19,6 @@ import { createOperator, enableSsh, fingerprintOf } from '../../../machine/ssh.j
 const names = ['id-1', 'id-2'];
 const consoleUrl = 'http://127.0.0.1:9897';
 const issuer = 'https://id.example/realms/main';
-const clientSecret = 'the-"own"+secret:of/the%console';
 const slow = { timeout: 900_000 };
 const count = { clicks: 0, fields: 0 };
 const hands = mouse(count);
@@ -141,7 +140,7 @@ async function recipe(t: Test, { cluster, page }: Scene): Promise<void> {
   await hands.press(button(page, 'More settings'));
   await hands.press(field(page, 'Certificate'));
   await field(page, 'Certificate').selectOption('login');
-  await fill(page, { 'Host name': 'id.example', 'Client secret for this console': clientSecret });
+  await fill(page, { 'Host name': 'id.example' });
   await hands.press(field(page, 'Users come from a directory'));
   await hands.press(page.getByRole('group', { name: 'Nodes of the directory' }).getByLabel('id-2'));
   await fill(page, { Suffix: suffix, 'Custom schema': schema });
@@ -249,17 +248,19 @@ async function logInToConsole(browser: Browser, user: string): Promise<Page> {
   return page;
 }
 
-async function singleSignOn(t: Test, { page, browser, ca }: Scene): Promise<void> {
+async function singleSignOn(t: Test, { page, browser }: Scene): Promise<void> {
   await openSettings(page, 'Single sign-on');
-  await hands.press(button(page, 'Set up single sign-on…'));
-  await fill(page, {
-    Issuer: issuer,
-    'Client ID': 'shoal-console',
-    'Client secret': clientSecret,
-    'Groups of administrators': 'admins',
-    'CA certificate': ca,
-  });
-  await submit(page, 'Save');
+  await hands.press(button(page, 'Use the cluster’s Keycloak…'));
+  await hands.press(field(page, 'Group of administrators'));
+  await field(page, 'Group of administrators').fill('admins');
+  await hands.press(button(page, 'Review…'));
+  await page.getByText('2 of 2 nodes checked, no problems found').waitFor();
+  await hands.press(exactly(page, 'Apply'));
+  await page
+    .getByRole('dialog')
+    .getByText(/^id is (ready|rolled out)/)
+    .waitFor(slow);
+  await hands.press(exactly(page, 'Close').last());
   const own = await logInToConsole(browser, 'ann');
   await button(own, 'sso:ann').waitFor();
   t.has(await own.evaluate("fetch('/api/v1/session').then((answer) => answer.json())"), {

@@ -233,6 +233,11 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
     properties: {
       limit: { anyOf: [{ type: 'integer' }, { type: 'null' }], description: 'Null: no limit.' },
       used: { type: 'integer' },
+      uncounted: {
+        type: 'integer',
+        description:
+          "Further locations that don't count, because they have only voters or wait for one. Absent: none.",
+      },
     },
     required: ['limit', 'used'],
     additionalProperties: false,
