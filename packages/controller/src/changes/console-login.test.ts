@@ -67,8 +67,7 @@ t.test('the login is only offered once a rollout of its client has succeeded', a
   t.same([sso.current?.isOffered, await problem()], [false, undefined]);
   await until('the offer', () => agent.offers.at(-1)?.revision === revision);
   agent.behavior = 'converge';
-  agent.close();
-  await agent.connect('here');
+  agent.finishHeld();
   t.equal(await cluster.settled(revision), 'succeeded');
   t.equal(sso.current?.isOffered, true);
   t.match(await problem(), 'https://127.20.0.1:1: ', 'it asks Keycloak');

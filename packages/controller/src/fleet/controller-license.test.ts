@@ -167,6 +167,7 @@ t.test('a node that is waiting to move does so when other nodes are removed', as
   const [a, b, c] = [await link('a', 'berlin'), await link('b', 'berlin'), await link('c', 'berlin')];
   const p = await link('p', 'paris');
   await link('d', 'berlin');
+  await ended(controller, (await apply(controller, specOf('everywhere'))).revision);
   await moves(a, 'rome');
   await moves(b, 'oslo');
   await moves(c, 'bern');

@@ -49,7 +49,10 @@ async function cluster(t: Test, names: readonly string[]) {
 
 t.test('the site of a voter joins before the spec names it, and gets no other service', async (t) => {
   const { parts, connect, rollOut, sites } = await cluster(t, ['south-1', 'east-1', 'east-2', 'west-1']);
-  await t.rejects(connect('north-1'), refused, 'only one site can wait');
+  await t.rejects(connect('north-1'), {
+    ...refused,
+    message: /in use: east, south, west, of which one can only get voters$/,
+  });
   await t.rejects(rollOut(web('all')), refused);
   await rollOut(db('south-1'), web('[east-1, east-2, west-1]'));
   t.strictSame(sites(), { limit: 2, used: 2, uncounted: 1 });

@@ -184,14 +184,16 @@ function printReport(t: Test, what: string, report: LoadReport): void {
 }
 
 t.test('a license limits sites, and a larger one allows more', async (t) => {
-  const cluster = await createCluster({ nodes: ['a1', 'b1', 'c1'], license: { tier: 'e-commerce' } });
+  const cluster = await createCluster({ nodes: ['a1', 'b1', 'c1', 'v1'], license: { tier: 'e-commerce' } });
   t.teardown(async () => {
     if (!t.passing()) t.comment(await cluster.journals());
     await cluster.destroy();
   });
-  const [, second, third] = cluster.nodes as [Host, Host, Host];
+  const [, second, third, voter] = cluster.nodes as [Host, Host, Host, Host];
   await moveTo(cluster, second, 'berlin');
   await cluster.lab.waitFor(async () => (await cluster.node(second)).connected, { what: 'the second site' });
+  await moveTo(cluster, voter, 'rome');
+  await cluster.lab.waitFor(async () => (await cluster.node(voter)).connected, { what: "a voter's site" });
   await moveTo(cluster, third, 'paris');
   const journal = async (): Promise<string> =>
     (await third.exec('journalctl -u shoal-agent -n 20 -o cat --no-pager')).stdout;
@@ -201,7 +203,7 @@ t.test('a license limits sites, and a larger one allows more', async (t) => {
   );
   t.comment(`the third site: ${refusal}`);
   const names = (await cluster.ask<{ name: string }[]>('node', 'ls')).map(({ name }) => name);
-  t.strictSame(names.sort(), ['a1', 'b1']);
+  t.strictSame(names.sort(), ['a1', 'b1', 'v1']);
   await cluster.license({ tier: 'premium' });
   await cluster.lab.waitFor(async () => (await cluster.node(third)).connected, {
     what: 'the third site with the larger license',

@@ -175,7 +175,7 @@ function refusedText(problems: LicenseView['problems']): string {
 function useText(what: string, { limit, used, uncounted }: LimitUseView, paint: Palette): string {
   const more = uncounted ? ` (and ${uncounted} for voters)` : '';
   const name = what === '' ? '' : ` ${what}${(limit ?? used) === 1 ? '' : 's'}`;
-  if (limit === null) return what === '' ? `${used}${more}, no limit` : `${used}${name} (no limit)`;
+  if (limit === null) return what === '' ? `${used}${more}, no limit` : `${used}${name}${more} (no limit)`;
   const text = `${used} of ${limit}${name}${more}`;
   return used > limit ? paint.bad(text) : used === limit ? paint.warn(text) : text;
 }

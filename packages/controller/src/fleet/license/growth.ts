@@ -64,13 +64,17 @@ function checkSite(node: NodePlace, { places, contents }: Fleet, limits: GrowthL
   const count = countSites(after, sites);
   if (count <= sites || (count <= countSites(before, sites) && after.size <= before.size)) return;
   const used = [...before].flatMap(([site, use]) => (use === 'voters' ? [] : site)).sort();
+  const spare =
+    used.length === sites + 1 && countSites(before, sites) === sites
+      ? ', of which one can only get voters'
+      : '';
   const asVoter =
     sites > 1 && after.get(node.site) === 'services'
       ? ' To add it as a voter, first change the services that would run on it, such as those with "nodes: all".'
       : '';
   throw new ShoalError(
     'license-site-limit',
-    `Node "${node.name}" at location "${node.site}" ${what}: ${name} allows ${counted(sites, 'location')}, in use: ${listed(used, named)}`,
+    `Node "${node.name}" at location "${node.site}" ${what}: ${name} allows ${counted(sites, 'location')}, in use: ${listed(used, named)}${spare}`,
     {
       hint: `On the controller, install a license for more locations (shoal license install FILE), or set node.site in agent.yaml to a location that is in use.${asVoter} The host then joins automatically.`,
     },

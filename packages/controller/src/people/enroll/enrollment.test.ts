@@ -1,6 +1,7 @@
 import { X509Certificate } from 'node:crypto';
 import {
   CertificateAuthority,
+  createBlueprintSet,
   createKeyAndCsr,
   createLogger,
   createSigningKey,
@@ -59,7 +60,9 @@ async function setup(limits: GrowthLimits = unlimited): Promise<{
     now: clock.now,
   });
   const places: NodePlace[] = [];
-  const growth = new GrowthGate({ limits: () => limits, fleet: () => ({ places, contents: [] }) });
+  const spec = { services: { web: { blueprint: 'web', nodes: 'all' } } } as const;
+  const contents = [{ spec, blueprints: createBlueprintSet([]) }];
+  const growth = new GrowthGate({ limits: () => limits, fleet: () => ({ places, contents }) });
   const enrollment = new Enrollment(
     {
       store,
