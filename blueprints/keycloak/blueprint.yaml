@@ -76,6 +76,19 @@ parameters:
     secret: true
     examples: [example]
     description: Initial password of Keycloak's temporary administrator, admin. Ignored once the database has data
+  adminNetworks:
+    type: array
+    minItems: 1
+    maxItems: 500
+    uniqueItems: true
+    items:
+      type: string
+      pattern: "^(?:private|nodes|all|(?:(?:25[0-5]|2[0-4][0-9]|1[0-9]{2}|[1-9]?[0-9])(?:\\.(?=[0-9])|(?![0-9.]))){4}(?:/(?:3[0-2]|[12]?[0-9]))?|(?=[0-9A-Fa-f:]*::|(?:[0-9A-Fa-f]+:){7}[0-9A-Fa-f])(?!.*::.*::|.*:::)(?:[0-9A-Fa-f]{0,4}:){2,7}[0-9A-Fa-f]{0,4}(?:/(?:12[0-8]|1[01][0-9]|[1-9][0-9]?))?)$"
+      expected: an address, a network such as 203.0.113.0/24, or one of private, nodes and all
+    default: [private, nodes]
+    description: >-
+      Clients that the cluster's load balancers let reach the admin console, the admin API and the realm master:
+      addresses, networks, private (all private addresses), nodes (the cluster's nodes), or all
   automationSecret:
     type: string
     minLength: 16
@@ -189,14 +202,15 @@ parameters:
     expected: the URL of a Maven repository, without a slash at its end
     default: https://repo.maven.apache.org/maven2
     description: URL of the Maven repository from which nodes download Keycloak, such as your mirror of Maven Central
+  #include shared/uploads/parameter.yaml insteadOf="extensions"
   extensions:
     type: string
     pattern: &path "^(/[A-Za-z0-9_./-]+)?$"
     expected: an absolute path
     default: ""
     description: >-
-      Path of a directory on each node that holds your folders providers and themes. To roll out new content, use a new
-      path
+      Instead of an upload: path of a directory on each node that holds your folders providers and themes. Nodes read it
+      once. To roll out new content, use a new path
   settings:
     type: object
     propertyNames:
@@ -280,6 +294,10 @@ variables:
   program: "{{ config }}/program"
   home: /var/lib/shoal-keycloak/{{ service.name }}
   downloads: /var/cache/shoal-keycloak/{{ service.name }}
+  releases: "{{ downloads }}/extensions"
+  release: "{{ releases }}/{{ params.upload | split: ':' | last | slice: 0, 16 }}"
+  upload: "{{ release }}/{{ params.upload | split: '@' | first }}"
+  #include shared/uploads/old-releases-variable.yaml
   logDirectory: /var/log/shoal-keycloak/{{ service.name }}
   archive: keycloak-quarkus-dist-{{ params.version }}.tar.gz
   checksum: >-
@@ -361,6 +379,41 @@ steps:
     url: "{{ params.downloadFrom }}/org/keycloak/keycloak-quarkus-dist/{{ params.version }}/{{ archive }}"
     sha256: "{{ checksum }}"
     path: "{{ downloads }}/{{ archive }}"
+  - id: old-uploads
+    type: exec
+    check:
+      [
+        sh,
+        -c,
+        'test -z "$({{ oldReleases }})"',
+        "{{ releases }}",
+        "{{ release }}",
+        "{{ config }}/settings.json",
+      ]
+    command:
+      [
+        sh,
+        -c,
+        "{{ oldReleases }} | xargs -r -d '\\n' rm -rf",
+        "{{ releases }}",
+        "{{ release }}",
+        "{{ config }}/settings.json",
+      ]
+    # The controller still has them.
+    undo: ["true"]
+    when: &uploaded params.upload != ''
+  - { id: uploads, type: directory, path: "{{ releases }}", group: keycloak, mode: "0750", when: *uploaded }
+  - { id: release, type: directory, path: "{{ release }}", when: *uploaded }
+  - { id: upload, type: download, upload: "{{ params.upload }}", path: "{{ upload }}", when: *uploaded }
+  - {
+      id: unpack,
+      type: archive,
+      source: "{{ upload }}",
+      path: "{{ release }}/files",
+      normalize: true,
+      owner: keycloak,
+      when: *uploaded,
+    }
   - id: old-logs
     type: file
     path: /etc/tmpfiles.d/shoal-{{ unit }}.conf
@@ -369,6 +422,7 @@ steps:
       x {{ logDirectory }}/access.log
   #program admin.py adopt.py commands.py compare.py definition.py database.py directories.py directory_search.py host.py
   #program judge.py keys.py kit_probe.py logins.py main.py monitor.py peers.py provide.py realms.py serve.py server.py upgrade.py
+  #program extensions.py
   - { id: command, type: file, path: "{{ command }}", template: command.sh.liquid, mode: "0755" }
 
   # Keycloak reads it again each minute.
@@ -390,6 +444,13 @@ steps:
     template: directories.json.liquid
     owner: keycloak
     mode: "0600"
+  # Before the new settings, because it looks at the present ones.
+  - id: extensions
+    type: exec
+    check: ["{{ command }}", has-extensions, "{{ params.extensions }}"]
+    command: ["{{ command }}", keep-extensions, "{{ params.extensions }}", "{{ params.healthPort }}"]
+    undo: ["{{ command }}", drop-extensions, "{{ params.extensions }}"]
+    when: params.extensions != ''
   - id: settings
     type: file
     path: "{{ config }}/settings.json"

@@ -23,6 +23,8 @@ const provider = {
   clientSecret: { secret: 'sso' },
   emailDomains: ['*'],
 };
+const secret = { secret: 'sso' };
+const create = { certificates: { keycloak: { hosts: ['keycloak.internal'] } } };
 const balancers = {
   edge: {
     blueprint: 'haproxy',
@@ -30,6 +32,22 @@ const balancers = {
     params: { backends, sites, tcp, tlsCertificate: '/etc/ssl/shop.pem' },
     perNode: {
       p1: { sites: [{ hosts: [`${'long-name-'.repeat(6)}x.example`, '*.paris.example'], backend }] },
+    },
+  },
+  front: {
+    blueprint: 'haproxy',
+    nodes: ['b1'],
+    params: {
+      ...{ listenPort: 8081, adminPort: 9281, backends: { id: { service: 'id', port: 8443 } } },
+      sites: [{ hosts: ['id.example'], backend: 'id' }],
+    },
+  },
+  id: {
+    blueprint: 'keycloak',
+    nodes: ['b2'],
+    params: {
+      ...{ publicUrl: 'https://id.example', certificate: { certificate: 'keycloak' } },
+      ...{ databasePassword: secret, adminPassword: secret, automationSecret: secret },
     },
   },
   old: { blueprint: 'nginx-lb@1.2.0', nodes: ['b2'], params: { service: 'web', port: 8080 } },
@@ -46,9 +64,13 @@ test('the table of routes for large, old and shared load balancers', {
     const copy = { place, texts: new Map(texts).set('blueprint.yaml', definition) };
     await controller.parts.library.add(copy, { name: 'ann', role: 'admin', door: 'grpc' });
   }
-  await controller.parts.secrets.set('sso', 'a-secret', { name: 'ann', role: 'admin', door: 'grpc' });
+  await controller.parts.secrets.set('sso', 'a-secret-of-sixteen', {
+    name: 'ann',
+    role: 'admin',
+    door: 'grpc',
+  });
   await rollOut(
-    specWith(({ services }) => Object.assign(services, balancers)),
+    specWith((spec) => Object.assign(Object.assign(spec, { create }).services, balancers)),
     'hold',
   );
   const url = `http://${controller.addresses.http}`;
@@ -88,6 +110,15 @@ test('the table of routes for large, old and shared load balancers', {
     await yaml.getByText('service: sso, port: 4180').waitFor();
     await yaml.getByText('groups: [admins]').waitFor();
     await page.keyboard.press('Escape');
+  });
+
+  await t.test("the routes of Keycloak's adminNetworks are shown, and can't be edited", async (t) => {
+    await open('front', { role: 'operator' });
+    const row = panel.getByRole('row', { name: /id.example ?\/admin/ });
+    await row.getByText('from adminNetworks').waitFor();
+    t.equal(await row.getByRole('button').count(), 0);
+    await row.locator('summary').click();
+    await checkLooks(t, page, 'routes-implied');
   });
 
   await t.test('an old blueprint only offers what it has', async (t) => {

@@ -99,6 +99,9 @@ async function identity(t: Test, story: Story): Promise<void> {
   await open(story, 'Identity cluster');
   t.match(await refused(page), [/^Host name.*required/s]);
   await field(page, 'Host name').fill('id.example');
+  await field(page, 'Administrators’ networks').fill('office');
+  t.match(await refused(page), [/^Administrators’ networks.*203\.0\.113\.0\/24/s]);
+  await checkLooks(t, page, 'recipe-identity-networks');
   for (const part of [/^An external/, /^Users come from/, /^Add a cache/, /^Choose Keycloak/])
     await page.getByRole('checkbox', { name: part }).check();
   await field(page, 'Its addresses').fill('balancer');
@@ -120,6 +123,7 @@ async function identity(t: Test, story: Story): Promise<void> {
   t.same(blueprints.sort(), ['files', 'keycloak', 'openldap', 'postgresql', 'redis']);
   for (const text of ["NAME 'token'", '192.0.2.0/24', '/srv/metadata']) t.match(yaml, text);
   t.notMatch(yaml, /version:/);
-  t.equal(await page.getByText(/^\d+ warning/).count(), 0);
+  t.equal(await page.getByText(/^1 warning/).count(), 1);
+  t.equal(await page.getByText("Shoal can't enforce adminNetworks of id").count(), 1);
   t.equal(await page.getByText(/opens port (80|443)\b/).count(), 0);
 }

@@ -94,3 +94,13 @@ t.test("the blueprint's program decides correctly", { skip: needs('python3') }, 
   const { status, stderr } = python([join(root, 'test/integration/keycloak-decisions.py')], 'keycloak');
   t.equal(status, 0, stderr);
 });
+
+t.test('providers and themes only change with a revision', { skip: needs('python3') }, async (t) => {
+  const { status, stderr } = python([join(root, 'test/integration/keycloak-extensions.py')], 'keycloak');
+  t.equal(status, 0, stderr);
+  const added = (lines: string) => checked('      publicUrl:', `      ${lines}\n      publicUrl:`);
+  const upload = (name: string) => `upload: ${name}@sha256:${'0'.repeat(64)}`;
+  await t.resolves(added(upload('id.tar.gz')));
+  await t.rejects(added(upload('audit.jar')), /upload: expected a folder or an archive/);
+  await t.rejects(added(`${upload('id.zip')}\n      extensions: /srv/ext`), /either upload or extensions/);
+});

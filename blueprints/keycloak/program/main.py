@@ -8,6 +8,7 @@ from typing import Any
 import adopt
 import commands
 import database
+import extensions
 import host
 import serve
 import server
@@ -24,6 +25,9 @@ INTERNAL = {
     # Only for new settings: an outage of the database is no drift.
     "has-database": lambda: int(not server.record(settings()) and database.problem(settings()) is not None),
     "wait-for-database": lambda: database.wait(settings()),
+    "has-extensions": lambda folder: int(not extensions.copy_of(folder).exists()),
+    "keep-extensions": lambda folder, port: extensions.keep(folder, int(port), server.running_with(folder)),
+    "drop-extensions": extensions.drop,
     "is-prepared": lambda: int(not server.record(settings())),
     "prepare": lambda: server.prepare(settings()),
     "is-known-compatible": lambda: int(not upgrade.is_known_compatible(settings())),

@@ -8,6 +8,7 @@ import traceback
 from typing import Any, Callable
 from urllib.parse import quote
 
+import extensions
 import host
 import judge
 import peers
@@ -33,12 +34,13 @@ class Monitor:
         self.cluster_size: float | None = None
         self.sessions: int | None = None
         self.differences: list[str] = []
+        self.extensions, self.extension_warnings = extensions.state(self.settings), []
         # The digest of wanted.json that was tried last, how that ended, and when to try again.
         self.tried: dict[str, Any] = {"digest": None, "problem": None, "failures": 0}
         self.due = 0.0
 
     def start(self) -> None:
-        for work, seconds in ((self.provide, 0.5), (self.connect_anew, 2), (self.watch_peers, 5), (self.watch_realms, 30)):
+        for work, seconds in ((self.provide, 0.5), (self.connect_anew, 2), (self.watch_peers, 5), (self.watch_realms, 30), (self.watch_extensions, 30)):
             threading.Thread(target=self.repeat, args=(work, seconds), daemon=True).start()
 
     def repeat(self, work: Callable[[], None], seconds: float) -> None:
@@ -76,14 +78,14 @@ class Monitor:
         return self.readiness() or hanging or (self.clock[1] if self.clock and self.clock[0] else None)
 
     def warnings(self) -> list[str]:
-        found = [self.clock[1]] if self.clock else []
+        found = ([self.clock[1]] if self.clock else []) + self.extension_warnings
         if self.cluster_size is not None and self.cluster_size <= sum(state["isReady"] for state in self.others.values()):
             port = self.settings["options"]["cache-embedded-network-bind-port"]
             found.append(f"some nodes aren't in this node's cache cluster. Open the TCP ports {port} and {port + 50000} between them")
         return found + ([self.tried["problem"]] if self.tried["problem"] else self.differences)
 
     def state(self) -> dict[str, Any]:
-        own = {"isRunning": self.is_running, "isReady": self.not_ready is None, "digest": self.settings["digest"]}
+        own = {"isRunning": self.is_running, "isReady": self.not_ready is None, "digest": self.settings["digest"], "extensions": self.extensions}
         return own | {"time": time.time(), "version": self.settings["version"], "metadata": self.metadata, "tried": self.tried}
 
     def figures(self) -> dict[str, float]:
@@ -113,6 +115,9 @@ class Monitor:
         self.readiness()
         self.others = peers.ask(self.settings)
         self.clock = judge.clock({name: state["behind"] for name, state in self.others.items()})
+
+    def watch_extensions(self) -> None:
+        self.extension_warnings = extensions.warnings(self.extensions, self.others)
 
     def watch_realms(self) -> None:
         """All nodes share the realms, so only the first one reports them."""

@@ -1,6 +1,5 @@
 """Builds and starts Keycloak, and runs its tools."""
 
-import hashlib
 import os
 import re
 import shutil
@@ -11,6 +10,7 @@ from pathlib import Path
 from typing import Any
 from urllib.parse import urlsplit
 
+import extensions
 import host
 from judge import Refused, digest
 
@@ -119,7 +119,7 @@ def prepare(settings: Settings) -> None:
         refuse_unknown(settings, option_names(settings, work, "start"))
         names = option_names(settings, work, "build")
         chosen = {name: value for name, value in options(settings).items() if name in names or is_build_time(name)}
-        build = BUILDS / f"{settings['version']}-{digest([settings['checksum'], chosen, extend(settings, work), Path(__file__).read_text()])[:12]}"
+        build = BUILDS / f"{settings['version']}-{digest([settings['checksum'], chosen, extensions.install(settings, work), Path(__file__).read_text()])[:12]}"
         if not build.exists():
             print(f"Building Keycloak {settings['version']}")
             configure(settings, work)
@@ -151,18 +151,10 @@ def refuse_unknown(settings: Settings, names: set[str]) -> None:
             raise Refused(f"settings.{name}: Keycloak {settings['version']} has no such option")
 
 
-def extend(settings: Settings, work: Path) -> dict[str, str]:
-    """Copies the providers and themes. Returns their hashes."""
-    if settings["extensions"] == "":
-        return {}
-    source = Path(settings["extensions"])
-    folders = [name for name in ("providers", "themes") if os.path.isdir(source / name)]
-    if not folders:
-        raise Refused(f"extensions: {source} has no folder providers or themes that the user keycloak can read")
-    for name in folders:
-        shutil.copytree(source / name, work / name, dirs_exist_ok=True)
-    files = (path for name in folders for path in (work / name).rglob("*") if path.is_file())
-    return {str(path.relative_to(work)): hashlib.sha256(path.read_bytes()).hexdigest() for path in files}
+def running_with(folder: str) -> Path | None:
+    """The build of the present settings, if their parameter `extensions` is this folder."""
+    settings = host.load(host.CONFIG / "settings.json")
+    return prepared(settings) if settings.get("extensions") == folder and record(settings) else None
 
 
 def configure(settings: Settings, work: Path) -> None:

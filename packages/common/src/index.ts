@@ -133,6 +133,8 @@ export { countAt, farSlower, hungStep, showsWait, waitStep } from './logs/traffi
 export * from './logs/traffic/window.js';
 export { withCompiled } from './model/adapters/adapters.js';
 export * from './model/adoption/found-program.js';
+export * from './model/balancers/admin-access.js';
+export { adminAccessOf } from './model/balancers/admin-networks.js';
 export * from './model/balancers/balancers.js';
 export * from './model/balancers/intended-changes.js';
 export * from './model/balancers/list-routes.js';
@@ -235,6 +237,7 @@ export type { Edge, EdgeKind } from './model/references/service-edges.js';
 export * from './model/references/service-graph.js';
 export * from './model/references/service-secrets.js';
 export * from './model/references/upload-references.js';
+export { allowListOf, allowsNodes, withNodeAddresses } from './model/routing/admin-routes.js';
 export * from './model/routing/forwarding.js';
 export * from './model/routing/sites.js';
 export { type BalancerTimeouts, balancerTimeouts } from './model/routing/timeouts.js';
@@ -295,6 +298,7 @@ export {
   portIn,
   withOwnPorts,
 } from './model/template/member-ports.js';
+export { withinNetworksFilter } from './model/template/networks-filter.js';
 export * from './model/template/order-variables.js';
 export * from './model/template/prefer-site.js';
 export * from './model/template/render-template.js';

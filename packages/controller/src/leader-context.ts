@@ -41,6 +41,7 @@ export async function openLeaderContext(
   const core = await openCore(
     {
       ...base,
+      logs: telemetry.logs,
       repository: options.packageDirectories?.repository,
       gossipKeySettleMs: options.gossipKeySettleMs,
       trustedLicenseKeys: options.trustedLicenseKeys ?? (await loadTrustedLicenseKeys()),

@@ -8,6 +8,7 @@ import {
   type TrustedLicenseKeys,
 } from '@shoal/common';
 import type { Store } from './base/store/store.js';
+import { AdminLockouts, type AdminLockoutsDeps } from './changes/admin-lockouts.js';
 import { usedBlueprints } from './changes/blueprint-changes.js';
 import { Commits } from './changes/commits.js';
 import { Creations } from './changes/creations.js';
@@ -82,6 +83,7 @@ export interface CoreDeps extends GossipDeps, LeaderGossip {
   /** Where root adds packages and images. Default: the installation's. */
   readonly repository?: string | undefined;
   readonly uploadReplicas: UploadReplicas;
+  readonly logs: AdminLockoutsDeps['logs'];
 }
 
 /** Nodes, revisions and rollouts. They need each other, so they are wired by hand. */
@@ -317,6 +319,7 @@ export async function openCore(deps: CoreDeps, stops: ShutdownStack): Promise<Co
   const firewall = new ClusterFirewall({ store, nodes, targets, manifests, rollouts, logger });
   const portChanges = new PortChanges({ firewall, nodes });
   const losses = new LossDetector({
+    adminLockouts: new AdminLockouts({ logs: deps.logs, nodes, now }),
     portChanges,
     rollouts,
     revisions,

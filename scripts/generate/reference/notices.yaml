@@ -54,6 +54,11 @@ Requests:
     shows: ["… serves … of …, without |the rule …"]
     means: A backend is protected by an access rule, but clients can also reach it in a way that lacks the rule.
     remedy: Add the [access rule](docs/guides/access.md) to the place that the message names, or remove that way in. If a route is meant to be open, set its `public` to `true`.
+  admin-networks-ineffective:
+    shows:
+      ["Shoal can't enforce adminNetworks of …", "Nobody can reach …", "trustUserHeaders of … has no effect"]
+    means: Clients can reach Keycloak's administration in a way on which no load balancer of the cluster checks their address, or that check conflicts with another setting.
+    remedy: Do what the message says. See [where Shoal can't enforce it](docs/guides/keycloak-admin.md#where-shoal-cant-enforce-it).
   maintenance-page-on:
     shows: ["… shows a maintenance page on …"]
     means: Load balancers answer this virtual host or route with a maintenance page instead of passing requests on.

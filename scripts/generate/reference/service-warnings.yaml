@@ -75,6 +75,8 @@
   warnings:
     the clock is …, so tokens are refused as …: The nodes' clocks disagree. Run `timedatectl set-ntp true` on each.
     some nodes aren't in this node's cache cluster: The nodes don't share their caches. Open the two TCP ports in the warning between them.
+    its providers or themes differ from those of …: The nodes got different files from the folder in `extensions`. [Upload them](docs/guides/keycloak-extensions.md) instead.
+    … has changed, but Keycloak keeps the earlier files: The folder in `extensions` was edited after the node had copied it. Upload it, give it a new path, or revert the edit.
     realm … was changed in Keycloak: A value from the spec was changed in Keycloak's admin console. Change the spec too, or restore it with the action `reset`.
     realm … is missing: The realm was deleted in Keycloak. Remove it from the spec, or create it again with the action `reset`.
     the client … is missing or was changed in Keycloak: An application's login depends on this client. Restore it with the action `reset`.

@@ -5,6 +5,7 @@
 export type NoticeCode =
   | 'access-log-silent'
   | 'access-rule-bypassed'
+  | 'admin-networks-ineffective'
   | 'agent-file-damaged'
   | 'alerts-not-sent'
   | 'api-token-expired'

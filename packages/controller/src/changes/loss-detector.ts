@@ -21,6 +21,7 @@ import type { Rollouts } from '../fleet/rollout/rollouts.js';
 import { asWritten, type Manifests, type RevisionContent } from '../records/manifests/manifests.js';
 import { namedAsIn } from '../records/manifests/renamed-content.js';
 import type { RevisionRecord, Revisions } from '../records/manifests/revisions.js';
+import type { AdminLockouts } from './admin-lockouts.js';
 import type { SpecWithBlueprints } from './blueprint-changes.js';
 
 /** How many revisions back the changes of others are looked for. */
@@ -34,6 +35,7 @@ export interface LossDetectorDeps {
   readonly manifests: Pick<Manifests, 'content'>;
   readonly nodes: Pick<Nodes, 'places' | 'measured'>;
   readonly portChanges: Pick<PortChanges, 'losses'>;
+  readonly adminLockouts: Pick<AdminLockouts, 'losses'>;
   /** What happens to a change with losses that nobody confirmed. */
   readonly unconfirmed: 'stop' | 'warn';
 }
@@ -84,9 +86,11 @@ export class LossDetector {
   }
 
   async #lockouts(next: RevisionContent): Promise<Loss[]> {
-    const { rollouts, manifests, portChanges } = this.#deps;
+    const { rollouts, manifests, portChanges, adminLockouts } = this.#deps;
     const { wanted } = rollouts.versions;
-    return wanted === 0 ? [] : portChanges.losses(await manifests.content(wanted), next);
+    if (wanted === 0) return [];
+    const running = await manifests.content(wanted);
+    return [...(await portChanges.losses(running, next)), ...(await adminLockouts.losses(running, next))];
   }
 
   async #removals({ spec: next, blueprints }: SpecWithBlueprints): Promise<Loss[]> {

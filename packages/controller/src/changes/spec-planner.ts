@@ -1,5 +1,7 @@
 import { setImmediate } from 'node:timers/promises';
 import {
+  adminAccessChanges,
+  adminAccessWarnings,
   balancersOf,
   callWarnings,
   changedBalancers,
@@ -220,7 +222,10 @@ export class SpecPlanner {
     const [shownOld, shown] = seesPlainSecrets(actor)
       ? [was, now]
       : [was && (await withoutPlainSecrets(was)), await withoutPlainSecrets(now, was)];
-    const ports = await this.#deps.portChanges.describe(running, content);
+    const ports = [
+      ...(await this.#deps.portChanges.describe(running, content)),
+      ...adminAccessChanges(running, content),
+    ];
     return {
       basedOn: latest,
       against: this.#describe(compared),
@@ -257,6 +262,7 @@ export class SpecPlanner {
         ...unknownServiceWarnings(spec, blueprints),
         ...sharedUserWarnings(content.spec, blueprints, nodes.places()),
         ...ruleBypasses(balancersOf(content, nodes.places())).map(({ text }) => text),
+        ...adminAccessWarnings(content).map(({ text }) => text),
         ...(await callWarnings(content, hosts, changed)),
         ...networkWarnings(content, running, nodes, subset?.services),
         ...Object.keys(spec.rollout?.rehearsal?.paths ?? {})

@@ -9,6 +9,7 @@ import type {
   TemplateMember,
 } from '@shoal/common';
 import {
+  allowsNodes,
   drainingOfTags,
   localityOf,
   mainPortsOf,
@@ -18,6 +19,7 @@ import {
   servicesOfTags,
   sha256,
   withCompiled,
+  withNodeAddresses,
 } from '@shoal/common';
 import type { SupervisorKind } from '../../host/config.js';
 import { primaryGeneration } from '../../membership/primary-tag.js';
@@ -93,7 +95,11 @@ export function templateContext(
   let isChecked = isExposed;
   let asks: AskLevels | undefined;
   const used: Record<string, number> = {};
-  const params = withCompiled(service.adapter, service.params);
+  const nodes = service.adapter && allowsNodes(service.params) && options.proxiesOn(['all'], members);
+  const params = withCompiled(
+    service.adapter,
+    nodes ? withNodeAddresses(service.params, nodes) : service.params,
+  );
   let variants: Record<string, PoolVariants> | undefined;
   let locality: Locality | undefined;
   const ownLocality = (): Locality => {

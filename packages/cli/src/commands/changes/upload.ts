@@ -15,7 +15,7 @@ const timeoutMs = 300_000;
 /** Adds the arguments and options of a command that uploads. */
 export function withUploadArguments(
   command: Command,
-  service = 'A service with the blueprint app or nginx',
+  service = 'A service with the blueprint app, nginx or keycloak',
 ): Command {
   return command
     .argument('<service>', service)

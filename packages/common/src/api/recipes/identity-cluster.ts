@@ -51,6 +51,14 @@ const realmQuestions: readonly Question[] = [
     at: /^(?!.*-ldap\/).*\/adminPassword/,
   },
   {
+    key: 'adminNetworks',
+    label: 'Administrators’ networks',
+    kind: 'list',
+    hint: 'Only they reach the admin console. One on each line, such as 203.0.113.0/24. Empty: private addresses and the nodes.',
+    when: ({ external }) => !external,
+    at: /\/adminNetworks/,
+  },
+  {
     key: 'realm',
     label: 'Realm',
     hint: 'It has your users and applications. Its issuer is https://HOST/realms/REALM.',
@@ -174,6 +182,7 @@ function addKeycloak(builder: RecipeBuilder): void {
   const entrance = external ? undefined : chooseEntrance(builder);
   const tlsPort = entrance?.tlsPort ?? (Number(builder.texts['tlsPort']) || 443);
   const [port, checkPort] = [builder.port(8443), builder.port(9000)];
+  const adminNetworks = words(builder.texts['adminNetworks']);
   const db = addDatabase(builder, 'keycloak');
   const directory = builder.texts['directory'] ? addDirectory(builder) : undefined;
   const { hostname, certificate } = builder.identity('-internal', '');
@@ -184,6 +193,7 @@ function addKeycloak(builder: RecipeBuilder): void {
     listenPort: port,
     managementPort: checkPort,
     ...(external && { trustedProxies: words(proxies) }),
+    ...(adminNetworks.length > 0 && { adminNetworks }),
     database: {
       host: db.hostname,
       address: { host: db.service, via: 'proxy' },
@@ -205,6 +215,7 @@ function addKeycloak(builder: RecipeBuilder): void {
   if (entrance === undefined) {
     builder.notes.push(
       `Your load balancer must send HTTPS to port ${port} of the nodes, with sticky sessions, and check https://NODE:${checkPort}/health/ready.`,
+      'It must also keep /admin and /realms/master to your administrators’ networks. Shoal can’t do that for it.',
     );
     return;
   }

@@ -61,6 +61,7 @@ function siteRoutes(params: BalancerParams, site: VirtualHost): ListedRoute[] {
       ...(redirect && { redirect }),
       ...(rewrite && { rewrite }),
       rules: rulesOf(route),
+      ...(route.implied === 'route' && { isImplied: true }),
     };
   });
 }

@@ -51,6 +51,7 @@ const parameters = {
   tlsCertificate: {},
   tlsCertificates: list({}),
   ...{ adminPort: {}, healthPort: {}, serverName: {}, proxyProtocol: {}, trustedProxies: {}, protection: {} },
+  trustUserHeaders: {},
   tlsRedirect: flag,
   clientCa: {},
   splitCookie: {},

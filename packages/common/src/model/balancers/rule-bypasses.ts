@@ -46,7 +46,9 @@ interface Target {
  */
 export function ruleBypasses(balancers: readonly Balancer[]): RuleBypass[] {
   const accessPaths = balancers.flatMap(accessPathsOf);
-  const guardsNear = indexByPath(accessPaths.filter(({ rules }) => rules.length > 0));
+  const guardsNear = indexByPath(
+    accessPaths.filter(({ rules, route }) => rules.length > 0 && !isOnlyImplied(rules, route)),
+  );
   const found = accessPaths
     .filter((access) => access.route.public !== true && access.rules.every((rule) => rule === 'deny'))
     .flatMap((access) => {
@@ -71,12 +73,18 @@ export function guardsOfService(
 ): { readonly balancer: string; readonly text: string }[] {
   return balancers
     .flatMap(accessPathsOf)
+    .filter(({ route }) => !route.implied)
     .filter(({ rules, targets }) => rules.length > 0 && targets.some(({ name }) => name === service))
     .toSorted((a, b) => +b.rules.includes('login') - +a.rules.includes('login'))
     .map(({ balancer, name, route, rules }) => ({
       balancer: balancer.service,
       text: `the rule ${rules.includes('login') ? 'login' : rules.at(-1)} of ${name}${route.path ?? '/'} on ${balancer.service}`,
     }));
+}
+
+/** `adminAccessWarnings` reports the ways around such a rule. */
+function isOnlyImplied(rules: readonly string[], { implied }: SiteRoute): boolean {
+  return implied !== undefined && rules.length === 1;
 }
 
 /** Where an access path begins at its backend. */

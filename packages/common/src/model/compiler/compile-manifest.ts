@@ -6,7 +6,7 @@ import { memoizeByIdentity } from '../../base/memoize.js';
 import { isCompiledFrom, withCompiled } from '../adapters/adapters.js';
 import { balancerParamsOf } from '../balancers/balancers.js';
 import type { BlueprintSet, LoadedBlueprint } from '../blueprint/blueprint-set.js';
-import { kindOf, kindOfService } from '../blueprint/kind.js';
+import { isBalancer, kindOf, kindOfService } from '../blueprint/kind.js';
 import { referencePlaces, type SchemaPlace } from '../blueprint/schema-places.js';
 import { mainPort, withBackendPort } from '../manifest/backend-ports.js';
 import type {
@@ -40,6 +40,7 @@ import { parameterMistakes } from '../references/parameters.js';
 import { pooledMainPorts, speaksHttp } from '../references/pool-ports.js';
 import { proxyTls } from '../references/proxy-tls.js';
 import { serviceGraph } from '../references/service-graph.js';
+import { allowsNodes, withoutImpliedRoutes } from '../routing/admin-routes.js';
 import { healthHeaders, proxiedSites } from '../routing/forwarding.js';
 import type { BalancerParams } from '../routing/sites.js';
 import { secretReferences } from '../secrets/references.js';
@@ -146,7 +147,9 @@ export function compileManifest(sources: ManifestSources, known: ServiceEntries 
     const inputs = JSON.stringify([databases.map((one) => userOf(one.reference)), placed, proxies, context]);
     let last = lastEntries(resolved).get(key);
     if (last?.inputs !== inputs) {
-      problems.push(...paramProblems(name, blueprint, params));
+      problems.push(
+        ...paramProblems(name, blueprint, isBalancer(blueprint) ? withoutImpliedRoutes(params) : params),
+      );
       if (problems.length > 0) continue;
       const own = compileService(name, service, blueprint, { params, secrets: placed, proxies });
       const runner = tasks.length > 0 && blueprint.tasks && { taskRunner: blueprint.tasks };
@@ -176,7 +179,8 @@ function withModel(service: ManifestService): ManifestService {
     ...signingKeys,
     ...joins,
   ];
-  if (adapter === undefined || references.some(({ path }) => isCompiledFrom(adapter, path))) return service;
+  if (adapter === undefined || allowsNodes(params)) return service;
+  if (references.some(({ path }) => isCompiledFrom(adapter, path))) return service;
   return { ...rest, params: withCompiled(adapter, params) };
 }
 

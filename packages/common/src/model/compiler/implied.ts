@@ -1,3 +1,4 @@
+import { withAdminNetworks } from '../balancers/admin-networks.js';
 import type { BlueprintSet } from '../blueprint/blueprint-set.js';
 import type { ParamValue, Spec } from '../spec/spec.js';
 import { withLogins } from './logins.js';
@@ -12,5 +13,5 @@ import { withSharedData } from './shared-data.js';
  */
 export function withImplied(spec: Spec, blueprints: BlueprintSet, storageKey?: ParamValue): Spec {
   const linked = withSharedData(withLogins(withOriginalSources(spec), blueprints), blueprints);
-  return withOffSite(linked, blueprints, storageKey);
+  return withOffSite(withAdminNetworks(linked, blueprints), blueprints, storageKey);
 }

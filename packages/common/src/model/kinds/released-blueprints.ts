@@ -138,6 +138,7 @@ export const releasedFaults: Readonly<Record<'data' | 'security' | 'other', read
       'users who are disabled in the directory keep their sessions',
       'directory',
     ],
+    ['keycloak', '1.0.0', '1.4.0', 'its admin console and the realm master answer every client'],
     ['krakend', '1.0.0', '1.5.0', 'clients can choose their address if no proxy is listed'],
     ['krakend', '1.0.0', '1.5.0', 'every user of the host can read its environment'],
     ['nginx', '1.0.0', '1.8.0', forgedAtGateway, 'upstreams'],
@@ -320,6 +321,11 @@ export const releasedChanges: readonly ReleasedChange[] = [
     since: { nginx: '1.8.0' },
     with: ['root', 'upload'],
     text: 'After the update, /cluster.yaml and names that begin with a dot get a 404, except .well-known. To serve one, first add "location ^~ /.NAME/ { }" to "extraConfig"',
+  },
+  {
+    name: 'admin-networks',
+    since: { keycloak: '1.4.0' },
+    text: 'After the update, the admin console, the admin API and the realm master only answer private addresses and the nodes. The update names the addresses of recent admins, and asks. To admit others, update with "adminNetworks" and "blueprint: keycloak@1.4.0" in one change',
   },
   {
     name: 'email-domains',

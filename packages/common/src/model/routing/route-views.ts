@@ -115,6 +115,8 @@ export interface ListedRoute {
   readonly redirect?: string;
   readonly rewrite?: string;
   readonly rules: readonly ListedRule[];
+  /** The spec doesn't have this route: it follows from `adminNetworks`. Absent: false. */
+  readonly isImplied?: boolean;
   /** A virtual host includes its routes. Absent: unknown, as for TCP and for routes that require headers. */
   readonly traffic?: RouteTraffic;
 }

@@ -68,6 +68,8 @@ export interface Destination {
 export interface SiteRoute extends RouteMatch, Destination, Rules {
   readonly rewrite?: string;
   readonly public?: boolean;
+  /** `adminNetworks` has added this route, or has set its `allow`. No spec can have this key. */
+  readonly implied?: 'route' | 'allow';
 }
 
 /** A virtual host: an entry of the parameter `sites`. */
@@ -112,6 +114,7 @@ export type BalancerParams = Partial<{
   readonly serverName: unknown;
   readonly proxyProtocol: unknown;
   readonly trustedProxies: readonly unknown[];
+  readonly trustUserHeaders: unknown;
   readonly protection: { readonly mode?: unknown };
   readonly tlsRedirect: boolean;
   readonly clientCa: unknown;

@@ -124,7 +124,9 @@ function traceSite(params: BalancerParams, site: VirtualHost, request: Parsed): 
   if (doubt !== undefined) return answer(400, doubt);
   // The fallback matches every request.
   const route = routeFor(compileRoutes(site), request.read, request.headers) as CompiledRoute;
-  const place = `sites.${params.sites?.indexOf(site)}.${route.origin === 'login' ? 'login' : `routes.${route.position}`}`;
+  const written = routes.slice(0, route.position).filter(({ implied }) => implied !== 'route').length;
+  const inSpec = `sites.${params.sites?.indexOf(site)}.${route.origin === 'login' ? 'login' : `routes.${written}`}`;
+  const place = route.implied === 'route' ? 'adminNetworks' : inSpec;
   const rules = entryRules(route.inForce, request, params.maxBodySize);
   return {
     ...(route.origin !== 'fallback' && { route: viewOf(route, place) }),

@@ -1,7 +1,7 @@
 import { overlaps, readNetwork } from '../../base/network.js';
 import { listed } from '../../base/text/listed.js';
 import type { TracedRule } from './route-views.js';
-import { bytesOf, type Rules } from './sites.js';
+import { bytesOf, type Rules, type SiteRoute } from './sites.js';
 
 /** What rules know of a request. */
 export interface RuledRequest {
@@ -30,7 +30,7 @@ function isIn(networks: readonly string[], client: string | undefined): boolean 
 
 /** The rules that are checked before a redirect, in their order. `maxBodySize`: the load balancer's. */
 export function entryRules(
-  rules: Rules,
+  rules: SiteRoute,
   { method, headers, client }: RuledRequest,
   maxBodySize = '0',
 ): TracedRule[] {
@@ -51,7 +51,13 @@ export function entryRules(
       ),
     deny &&
       check('deny', `a client outside ${some(deny)}`, 403, isDenied === undefined ? undefined : !isDenied),
-    allow && check('allow', `a client in ${some(allow)}`, 403, isIn(allow, client)),
+    allow &&
+      check(
+        'allow',
+        `a client in ${some(allow)}${rules.implied ? ', by adminNetworks' : ''}`,
+        403,
+        isIn(allow, client),
+      ),
     names &&
       check(
         'clientCertificates',

@@ -1,6 +1,7 @@
 import { isMapping } from '../../base/config/is-mapping.js';
 import { meantOrKnown } from '../../base/config/nearest.js';
 import type { DocumentPath } from '../../base/config/yaml-document.js';
+import { adminAccessOf } from '../balancers/admin-networks.js';
 import type { BlueprintSet } from '../blueprint/blueprint-set.js';
 import { kindOf } from '../blueprint/kind.js';
 import { knownService, type LoginUse, loginServices, loginUses } from '../compiler/login-uses.js';
@@ -23,6 +24,12 @@ export function loginMistakes(spec: Spec, blueprints: BlueprintSet, hasControlle
         ...keycloakMistakes(service, spec, blueprints),
         ...(hasController || service.params?.['cookieSecret'] ? [] : [noCookieSecret]),
       ].map(({ path, message }) => ({ path: ['services', name, ...path], message })),
+    ),
+    ...adminAccessOf({ spec, blueprints }).flatMap(({ service }) =>
+      overridesOf(spec.services[service] as ServiceSpec, ['adminNetworks']).map((path) => ({
+        path: ['services', service, ...path],
+        message: 'load balancers use one list for all nodes; set this in params',
+      })),
     ),
     ...loginUses(spec, blueprints).flatMap((use) => [
       ...backendMistakes(use, spec, blueprints),

@@ -172,6 +172,7 @@ function columnsFor(certificates: readonly CertificateView[]): Column<ListedRout
 
 function actionColumn(supportsRules: boolean, open: (task: RouteTask) => void): Column<ListedRoute> {
   const cell = (route: ListedRoute) => {
+    if (route.isImplied) return <span class="muted">from adminNetworks</span>;
     const actions = [
       ...(route.match ? [] : (['Add route'] as const)),
       ...(supportsRules ? (['Password', 'Login'] as const) : []),

@@ -23,7 +23,7 @@ const services = {
 };
 const layout = { siteOf: (node: string) => places.find(({ name }) => name === node)?.site, runs: () => true };
 const routes = new Routes({
-  nodes: { places: () => places, view: () => ({}) as NodeView },
+  nodes: { places: () => places, addressedPlaces: () => places, view: () => ({}) as NodeView },
   rollouts: { versions: { wanted: 3 } },
   manifests: {
     content: async () => ({

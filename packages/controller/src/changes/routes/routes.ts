@@ -1,4 +1,5 @@
 import {
+  adminAccessWarnings,
   type Balancer,
   balancersOf,
   createNotice,
@@ -14,6 +15,8 @@ import {
   ruleBypasses,
   ShoalError,
   testRoute,
+  withImplied,
+  withNodeAddresses,
 } from '@shoal/common';
 import type { Actor } from '../../base/callers/actor.js';
 import type { Nodes } from '../../fleet/nodes/nodes.js';
@@ -27,7 +30,7 @@ import { type CountedPaths, withTraffic } from './route-traffic.js';
 const mostAsked = 20;
 
 export interface RoutesDeps {
-  readonly nodes: Pick<Nodes, 'places' | 'view' | 'connection'>;
+  readonly nodes: Pick<Nodes, 'places' | 'addressedPlaces' | 'view' | 'connection'>;
   readonly rollouts: Pick<Rollouts, 'versions'>;
   readonly manifests: Pick<Manifests, 'content'>;
   readonly scopes: Pick<Scopes, 'reach' | 'hiddenNames'>;
@@ -83,13 +86,16 @@ export class Routes {
     // Throws for an unknown node.
     if (node !== undefined) nodes.view(node);
     const revision = spec === undefined ? rollouts.versions.wanted : 0;
-    const all =
-      spec === undefined
-        ? await this.#balancers(revision)
-        : balancersOf(await checker.check({ spec, file }, await scopes.hiddenNames(actor)), nodes.places());
+    const checked =
+      spec === undefined ? undefined : await checker.check({ spec, file }, await scopes.hiddenNames(actor));
+    const all = checked
+      ? balancersOf({ ...checked, spec: withImplied(checked.spec, checked.blueprints) }, nodes.places())
+      : await this.#balancers(revision);
+    const addresses = nodes.addressedPlaces().flatMap(({ address }) => address ?? []);
     const visible = all
       .map((one) => ({
         ...one,
+        params: withNodeAddresses(one.params, addresses),
         nodes: one.nodes.filter((name) => (node ?? name) === name && reach.has(name, one.service)),
       }))
       .filter((one) => one.nodes.length > 0);
@@ -105,12 +111,19 @@ export class Routes {
 
   /** Maintenance pages that are on, and ways around access rules. `isShown`: by node and service. */
   async notices(isShown: (node: string, service: string) => boolean = () => true): Promise<Notice[]> {
-    const all = await this.#balancers(this.#deps.rollouts.versions.wanted);
+    const { rollouts, manifests, nodes } = this.#deps;
+    const { wanted } = rollouts.versions;
+    const all = await this.#balancers(wanted);
     const shown = all.filter(({ service, nodes }) => nodes.some((node) => isShown(node, service)));
     const bypasses = ruleBypasses(shown).map(({ service: name, text }) =>
       createNotice({ code: 'access-rule-bypassed', subject: { kind: 'service', name }, text }),
     );
-    return [...bypasses, ...maintenanceNotices(shown)];
+    const unenforced = (wanted === 0 ? [] : adminAccessWarnings(await manifests.content(wanted)))
+      .filter(({ service }) => nodes.places().some(({ name }) => isShown(name, service)))
+      .map(({ service: name, text }) =>
+        createNotice({ code: 'admin-networks-ineffective', subject: { kind: 'service', name }, text }),
+      );
+    return [...bypasses, ...unenforced, ...maintenanceNotices(shown)];
   }
 
   async #balancers(revision: number): Promise<Balancer[]> {

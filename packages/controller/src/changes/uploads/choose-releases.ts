@@ -87,7 +87,7 @@ function checkDeployable(
   if (alternatives === undefined)
     throw refusal(
       `has the blueprint ${service.blueprint}, which takes no uploads`,
-      'Use the newest version of app or nginx.',
+      'Use the newest version of app, nginx or keycloak.',
     );
   if ('extends' in service)
     throw refusal(

@@ -320,7 +320,7 @@ export const fieldNumbers: FieldNumbers = {
   'ListedBackend': 'name percent servers service',
   'ListedController': 'host addresses name role version started_at',
   'ListedController.Role': 'leader follower offline unknown standby waiting',
-  'ListedRoute': 'hosts protocol port match certificate backends redirect rewrite rules traffic',
+  'ListedRoute': 'hosts protocol port match certificate backends redirect rewrite rules traffic is_implied',
   'ListedRoute.Match': 'path exact headers',
   'ListedRoute.Protocol': 'http https tcp',
   'ListedRule': 'rule text is_inherited',

@@ -1,6 +1,7 @@
 import t from 'tap';
 import { type Changes, IdentityCluster, javaOptions, password, user } from '../../../cluster/identity.js';
 import { assertLogsKept, files, journal } from '../../../cluster/kept-logs.js';
+import type { Host } from '../../../machine/host.js';
 
 // The blueprint keycloak on one node: bad input, the adoption of a stand-alone server, and realms that people also change.
 
@@ -249,6 +250,76 @@ t.test('no log line is lost or stored twice through a rotation, a restart and a 
     await node.boot();
     await identity.works();
   });
+});
+
+/** A request through the load balancer. */
+async function visit(from: Host, path: string, ...more: string[]): Promise<{ status: string; body: string }> {
+  await from.write('/root/ca.pem', (await cluster.shoal(['certificate', 'ca'])).stdout);
+  const route = ['--cacert', '/root/ca.pem', '--resolve', `id.example.com:443:${node.address}`];
+  const { stdout } = await from.exec([
+    'curl',
+    '-s',
+    '-w',
+    '%{http_code}',
+    ...route,
+    ...more,
+    `https://id.example.com${path}`,
+  ]);
+  return { status: stdout.slice(-3), body: stdout.slice(0, -3) };
+}
+
+t.test('a list of networks closes the administration, after naming whom it locks out', async (t) => {
+  const { controller } = cluster;
+  const form = 'grant_type=password&client_id=admin-cli&username=old-admin&password=old+password';
+  const logIn = (from: Host) => visit(from, '/realms/master/protocol/openid-connect/token', '-d', form);
+  t.equal((await logIn(controller)).status, '200', 'it has a private address');
+  const onlyNodes = { [`${id}.adminNetworks`]: ['nodes'] };
+  const isNamed = async () =>
+    (await identity.run(onlyNodes, 'plan')).text.includes(`came from ${controller.address}`);
+  await cluster.lab.waitFor(isNamed, { what: 'the admin in the plan', timeoutMs: 120_000, intervalMs: 3000 });
+  t.match(await refusal(onlyNodes, 'apply'), 'This change needs confirmation');
+
+  const [pid, logins] = [await node.mainPid('keycloak-id'), await identity.startLogins({ perSecond: 1 })];
+  await identity.apply(onlyNodes);
+  t.equal((await logins.stop()).failed, 0);
+  t.equal(await node.mainPid('keycloak-id'), pid);
+  t.equal((await logIn(controller)).status, '403');
+  t.equal((await visit(controller, '/admin/master/console/')).status, '403');
+  t.equal((await visit(controller, '/realms/demo/account/')).status, '200');
+  t.equal((await logIn(node)).status, '200');
+});
+
+t.test('providers and themes only change with a revision, and can be undone', async (t) => {
+  /** The theme `folder`, and a provider with the theme `jar`. */
+  const write = (host: Host, text: string) =>
+    host.exec(`set -e; mkdir -p /srv/ext/providers /srv/ext/themes/folder/login/resources; cd /srv/ext
+      echo parent=base > themes/folder/login/theme.properties; printf ${text} > themes/folder/login/resources/a.css`);
+  const jar = `import zipfile
+with zipfile.ZipFile("/srv/ext/providers/theme.jar", "w") as jar:
+    jar.writestr("META-INF/keycloak-themes.json", '{"themes":[{"name":"jar","types":["login"]}]}')
+    jar.writestr("theme/jar/login/theme.properties", "parent=base")
+    jar.writestr("theme/jar/login/resources/a.css", "provided")`;
+  async function served(theme: string): Promise<string> {
+    await identity.works();
+    const [resources] = /\/resources\/\w+\//.exec((await visit(node, '/admin/master/console/')).body) ?? [];
+    const { status, body } = await visit(node, `${resources}login/${theme}/a.css`);
+    return status === '200' ? body : status;
+  }
+  const folder = { [`${id}.extensions`]: '/srv/ext' };
+  await write(node, 'first');
+  await node.exec(['python3', '-c', jar]);
+  await identity.apply(folder);
+  t.same([await served('folder'), await served('jar')], ['first', 'provided']);
+  await write(node, 'edited');
+  await identity.notice(/\/srv\/ext has changed, but Keycloak keeps the earlier files/);
+  await identity.apply({ [`${id}.settings`]: { 'log-level': 'warn' } });
+  t.equal(await served('folder'), 'first');
+
+  await write(cluster.controller, 'uploaded');
+  await cluster.shoal(['deploy', 'id', '/srv/ext', '--yes'], { timeoutMs: 900_000 });
+  t.same([await served('folder'), await served('jar')], ['uploaded', '404']);
+  await cluster.shoal(['undo', 'id', '--yes'], { timeoutMs: 900_000 });
+  t.same([await served('folder'), await served('jar')], ['first', 'provided']);
 });
 
 t.test('the public name can be changed', async (t) => {

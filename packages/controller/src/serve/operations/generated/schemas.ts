@@ -3018,7 +3018,8 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
       ports: {
         type: 'array',
         items: { type: 'string' },
-        description: 'Sentences about the ports that become public, or closed. Absent: none.',
+        description:
+          'Sentences about the ports that become public, or closed, and about `adminNetworks`. Absent: none.',
       },
       warnings: { type: 'array', items: { type: 'string' } },
     },
@@ -3326,7 +3327,7 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
         type: 'string',
         enum: ['removal', 'revert', 'lockout', 'migration', 'old-secret'],
         description:
-          '`removal`: a service stops on nodes. `revert`: a change by someone else is undone. `lockout`: a port closes that has clients. `migration`: an earlier release starts on migrated data. `old-secret`: a replaced value returns.',
+          '`removal`: a service stops on nodes. `revert`: a change by someone else is undone. `lockout`: a port or an admin console closes that has clients. `migration`: an earlier release starts on migrated data. `old-secret`: a replaced value returns.',
       },
       text: { type: 'string' },
       service: { type: 'string', description: 'Of a removal, a lockout or a migration.' },
@@ -3575,6 +3576,10 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
       redirect: { type: 'string' },
       rewrite: { type: 'string' },
       rules: { type: 'array', items: { $ref: '#/components/schemas/ListedRule' } },
+      isImplied: {
+        type: 'boolean',
+        description: "The spec doesn't have this route: it follows from `adminNetworks`. Absent: false.",
+      },
       traffic: {
         $ref: '#/components/schemas/RouteTraffic',
         description:
