@@ -26,6 +26,8 @@ const expected: readonly RegExp[] = [
   /^setting\.get\.consoleUrl/,
   // Each controller has its own retention, and packing changes the sizes.
   /^log\.usage/,
+  // Each leader keeps a backup in its own default folder.
+  /^(backup\.list|status\.get\.backup\.)/,
   // The commands add audit records. The earlier records and the result of the chain's check are compared.
   /^audit\.(status|verify\.(at|entries|head))/,
   // The newest sample may be only in memory, and is then lost at any restart.
@@ -190,7 +192,6 @@ async function thereAndBack(t: Test): Promise<void> {
       'certificate.get',
       'certificate.ca',
       'key.get',
-      'backup.list',
       'service.report',
       'package.get',
       'upgrade.plan',
