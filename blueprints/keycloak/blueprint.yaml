@@ -182,8 +182,8 @@ parameters:
       additionalProperties: false
     default: []
     description: >-
-      OpenID Connect clients for oauth2-proxy. Shoal fills this in for each service whose parameter keycloak names this
-      service
+      OpenID Connect clients for Shoal's console and for oauth2-proxy. Shoal adds one for each service whose parameter
+      keycloak names this service
   version:
     type: string
     pattern: "^26\\.([7-9]|[1-9][0-9])\\.[0-9]+$"

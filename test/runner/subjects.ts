@@ -197,7 +197,7 @@ export const subjects: readonly Subject[] = [
     [
       controller('people/access/ changes/scopes/ people/sso/ people/second-factor/ people/cli-login/'),
       controller('people/api-tokens/ records/audit/ records/idempotency/ base/callers/'),
-      cli('tasks/login/'),
+      cli('tasks/login/ commands/records/keycloak-login.'),
       docs('guides/cli-login.md guides/single-sign-on.md guides/reverse-proxy.md reference/api.md'),
       docs('guides/api.md reference/api-clients.md'),
       ['examples/api-client/'],

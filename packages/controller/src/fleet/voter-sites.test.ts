@@ -61,7 +61,7 @@ t.test('the site of a voter joins before the spec names it, and gets no other se
     await t.rejects(rollOut(db('south-1'), web(nodes)), {
       ...refused,
       message:
-        'services.web: with it in south, 3 locations would count, but the license L-1 (e-commerce) allows 2',
+        'services.web: with it in south, services would run in 3 locations, but the license L-1 (e-commerce) allows 2',
     });
 
   await connect('east-2', 'south');
@@ -81,6 +81,7 @@ t.test('voters can move, but leave at most two sites uncounted', async (t) => {
   await connect('south-1', 'moon');
   await rollOut(web('[east-1, west-1]'));
   t.strictSame(sites(), { limit: 2, used: 3, uncounted: 1 }, 'removing voters is never refused');
+  await t.rejects(rollOut(web('[east-1, west-1, north-1]')), refused, 'and makes no room');
 });
 
 t.test("a person can't restore services to the site of a voter, but a rollback can", async (t) => {

@@ -65,6 +65,11 @@ test('a license is shown with tier, usage and expiry, in one line or in full', a
   );
   const unlimited = { ...none, limits: { ...none.limits, service: {} } };
   t.equal(licenseLine(unlimited, plain), 'free, no license; 1 of 1 location, 12 of 10 nodes');
+  const sites = { limit: 2, used: 2, uncounted: 1 };
+  t.match(
+    licenseLine({ ...license, limits: { ...license.limits, sites } }, plain),
+    '2 of 2 locations (and 1 for voters), 14 nodes',
+  );
   t.match(
     licenseLine({ ...license, status: 'grace', expiresAt: now - 1 }, plain),
     /^e-commerce \(L-1, Shop\), expired 1 s ago, in force until/,

@@ -1,6 +1,7 @@
 /** The login to Shoal itself at a Keycloak of the cluster. This module works in browsers. */
 
 import { isMapping } from '../../base/config/is-mapping.js';
+import { keycloakIssuer } from '../../model/compiler/keycloak-issuer.js';
 import type { Params, ServiceSpec, Spec } from '../../model/spec/spec.js';
 import type { SettingValues } from '../views/setting-views.js';
 import { blueprintName } from './ports.js';
@@ -62,13 +63,15 @@ function realmsOf(service: string, { params = {}, originalName = service }: Serv
   return Object.entries(realms).map(([realm, written]) => {
     const client = clientIn(params, realm);
     const clientId = client?.clientId ?? freeClientId(written);
-    return { service, keycloak: originalName, realm, issuer: issuerOf(publicUrl, realm), client, clientId };
+    return {
+      service,
+      keycloak: originalName,
+      realm,
+      issuer: keycloakIssuer(publicUrl, realm),
+      client,
+      clientId,
+    };
   });
-}
-
-/** Keycloak leaves the default port out. */
-function issuerOf(publicUrl: string, realm: string): string {
-  return `${publicUrl.replace(/:443$/, '')}/realms/${realm}`;
 }
 
 /** The realms of the spec's Keycloaks, except `master`, which is for their own administrators. */

@@ -1,6 +1,7 @@
 import type { BlueprintSet } from '../blueprint/blueprint-set.js';
 import { originalNameOf } from '../spec/original-names.js';
 import type { Spec } from '../spec/spec.js';
+import { keycloakIssuer } from './keycloak-issuer.js';
 import { knownService, type LoginUse, loginServices, loginUses } from './login-uses.js';
 import { paramsOf, storedName, withCertificate, withNeed, withParams } from './spec-edits.js';
 
@@ -39,8 +40,7 @@ function withClient(spec: Spec, name: string, uses: readonly LoginUse[], bluepri
   const { keycloak, realm } = paramsOf(spec, name);
   const { publicUrl, logins } = knownService(spec, keycloak, blueprints)?.service.params ?? {};
   if (typeof keycloak !== 'string' || typeof realm !== 'string' || typeof publicUrl !== 'string') return spec;
-  // Keycloak leaves the default port out of its issuer.
-  const issuer = `${publicUrl.replace(/:443$/, '')}/realms/${realm}`;
+  const issuer = keycloakIssuer(publicUrl, realm);
   const base = `${issuer}/protocol/openid-connect`;
   const clientId = `shoal-login-${originalNameOf(spec, name)}`;
   const complete = withParams(withCa(withSecret(spec, name, 'clientSecret', 'client'), name), name, {

@@ -82,7 +82,7 @@ function checkSite(node: NodePlace, { places, contents }: Fleet, limits: GrowthL
 }
 
 /**
- * Checks a spec that gives a site its first service. It may keep all that one of the fleet's specs uses.
+ * Checks at how many sites a spec runs services. As many as in one of the fleet's specs are always allowed.
  * @throws ShoalError `resource_exhausted` with each such service and its position in `source`
  */
 export function checkNewServices(
@@ -92,22 +92,20 @@ export function checkNewServices(
   source: YamlDocument,
 ): void {
   if (sites === null) return;
-  const after = siteUses(places, [wanted]);
-  const count = countSites(after, sites);
-  if (count <= sites) return;
-  const added = (contents.length === 0 ? [[]] : contents.map((content) => [content])).map((running) => {
-    const before = siteUses(places, running);
-    if (count <= countSites(before, sites)) return [];
-    return places.filter(({ site }) => after.get(site) === 'services' && before.get(site) !== 'services');
-  });
-  if (added.some((nodes) => nodes.length === 0)) return;
+  const served = (one: SpecContent): string[] =>
+    [...siteUses(places, [one])].flatMap(([site, use]) => (use === 'services' ? site : []));
+  const after = served(wanted);
+  if (after.length <= sites) return;
+  const running = contents.map(served);
+  if (running.some((before) => after.length <= before.length)) return;
+  const added = places.filter(({ site }) => !running[0]?.includes(site));
   const problems = Object.entries(wanted.spec.services).flatMap(([key, service]) => {
     const voters = votersOf(service, wanted.blueprints.get(service.blueprint));
-    const nodes = added.flat().filter((node) => runsOn(service, node) && !voters.includes(node.name));
+    const nodes = added.filter((node) => runsOn(service, node) && !voters.includes(node.name));
     if (nodes.length === 0) return [];
     const where = listed([...new Set(nodes.map(({ site }) => site))].sort(), named);
     return {
-      message: `services.${key}: with it in ${where}, ${count} locations would count, but ${name} allows ${sites}`,
+      message: `services.${key}: with it in ${where}, services would run in ${after.length} locations, but ${name} allows ${sites}`,
       path: `/services/${key}/nodes`,
       position: source.positionOf(['services', key, 'nodes'], 'value'),
     };
