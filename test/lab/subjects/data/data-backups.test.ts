@@ -140,23 +140,23 @@ await t.test(
 
 await t.test('storage that hangs raises alerts, and the limit for waiting WAL holds', async (t) => {
   const texts = [
-    /db2.*(the backup repository doesn't answer|WAL has waited)/,
+    // An alert is sent with its first text. A backup that was running waits five minutes, so WAL may be discarded first.
+    /db2.*(the backup repository doesn't answer|WAL has waited|WAL was discarded)/,
     /The last backup of db2 is/,
     /cache2.*the storage for backups doesn't answer/,
     /ldap2.*the storage for backups doesn't answer/,
   ];
   for (const text of texts) await waitFor(String(text), async () => text.test(await alerts()), 420_000);
   t.comment(`all alerts had arrived ${Math.round((Date.now() - hungAt) / 1000)} s after the storage hung`);
-  t.match((await cluster.shoal(['status'], { check: false })).stdout, 'WAL was discarded');
+  const status = async () => (await cluster.shoal(['status'], { check: false })).stdout;
+  await waitFor('the cause', async () => /db2.*the backup repository doesn't answer/.test(await status()));
+  t.match(await status(), 'WAL was discarded');
   const waiting = Number(
     await sql(hung, "select count(*) from pg_ls_archive_statusdir() where name like '%.ready'"),
   );
   t.ok(waiting <= 5, `${waiting} of 12 WAL files wait; the limit is 4, and one more may have been added`);
 
   nfs.resume();
-  await waitFor(
-    'the gap to end',
-    async () => !/WAL /.test((await cluster.shoal(['status'], { check: false })).stdout),
-  );
+  await waitFor('the gap to end', async () => !/WAL /.test(await status()));
   await statesAre({ db2: 'ok', cache2: 'ok' });
 });
