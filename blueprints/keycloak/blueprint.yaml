@@ -124,6 +124,16 @@ parameters:
               pattern: "^[A-Za-z0-9][A-Za-z0-9-]{0,62}$"
               expected: a service's name
               description: Name of the directory's service. It must have the blueprint openldap
+            url:
+              type: string
+              pattern: "^ldaps://[^\\s/]+( ldaps://[^\\s/]+)*$"
+              expected: ldaps://HOST or ldaps://HOST:PORT, or several separated by spaces
+              description: Servers of a directory outside the cluster, instead of service. Keycloak tries them in this order
+            bindDn:
+              type: string
+              pattern: "^[A-Za-z]+=.+$"
+              expected: a name such as cn=keycloak,dc=example,dc=org
+              description: DN of the account with which Keycloak logs in at the directory in url
             suffix:
               type: string
               pattern: "^[A-Za-z]+=.+$"
@@ -138,7 +148,23 @@ parameters:
               type: string
               minLength: 1
               secret: true
-              description: Password of the LDAP account cn=reader. Must equal the directory's readerPassword
+              description: The directory's readerPassword, or the password of bindDn
+            writable:
+              type: boolean
+              description: >-
+                Let Keycloak change passwords and people in the directory. Default: true for a service without its own access
+                rules, false otherwise
+            writerPassword:
+              type: string
+              minLength: 1
+              secret: true
+              description: Password of the LDAP account cn=writer. Shoal fills this in
+            claims:
+              type: object
+              propertyNames: { pattern: "^[A-Za-z][A-Za-z0-9_-]{0,62}$", expected: a claim's name }
+              additionalProperties:
+                { type: string, pattern: "^[A-Za-z][A-Za-z0-9-]*$", expected: an attribute's name }
+              description: "Claims to add to tokens, each with its LDAP attribute, such as { department: departmentNumber }"
             tlsPort:
               type: integer
               minimum: 1
@@ -148,13 +174,13 @@ parameters:
               type: object
               additionalProperties: { type: [string, number, boolean] }
               description: Additional settings for Keycloak's LDAP provider, such as customUserSearchFilter
-          required: [service, suffix, password]
+          required: [suffix, password]
           additionalProperties: false
-          description: LDAP directory from which the realm reads its users and groups
+          description: LDAP directory that holds the realm's users and groups
       additionalProperties: false
     default: {}
     examples: [{ shop: { definition: { displayName: Shop } } }]
-    description: Realms to create and keep up to date, by name. Removing an entry doesn't delete the realm in Keycloak
+    description: Realms to create and keep up to date, by name. A removed realm keeps its users, and its clients are disabled
   logins:
     type: array
     items:
@@ -186,10 +212,10 @@ parameters:
       keycloak names this service
   version:
     type: string
-    pattern: "^26\\.([7-9]|[1-9][0-9])\\.[0-9]+$"
-    expected: a version from 26.7.0 to 26.x
+    pattern: "^26\\.([6-9]|[1-9][0-9])\\.[0-9]+$"
+    expected: a version from 26.6.0 to 26.x
     default: 26.7.4
-    description: Version of Keycloak to download and run
+    description: Version of Keycloak to download and run. A change of the minor version has downtime
   sha256:
     type: string
     pattern: "^([0-9a-f]{64})?$"
@@ -421,6 +447,7 @@ steps:
       e {{ logDirectory }} - - - 14d
       x {{ logDirectory }}/access.log
   #program admin.py adopt.py commands.py compare.py definition.py database.py directories.py directory_search.py host.py
+  #program directory_locks.py directory_settings.py factory_settings.py migration.py safeguards.py saml.py schemas.py take_back.py
   #program judge.py keys.py kit_probe.py logins.py main.py monitor.py peers.py provide.py realms.py serve.py server.py upgrade.py
   #program extensions.py
   - { id: command, type: file, path: "{{ command }}", template: command.sh.liquid, mode: "0755" }
@@ -515,6 +542,12 @@ steps:
     check: ["{{ command }}", is-prepared]
     command: ["{{ command }}", prepare]
     timeout: 15m
+  - id: migrate
+    type: exec
+    check: ["{{ command }}", is-migrated]
+    command: ["{{ command }}", migrate]
+    undo: ["{{ command }}", undo-migrate]
+    timeout: 24h
   - id: compatible
     type: exec
     check: ["{{ command }}", is-known-compatible]
@@ -589,6 +622,12 @@ logs:
     traffic: { status: status, seconds: duration }
   - { source: monitor, unit: "{{ unit }}-monitor.service" }
 
+reports:
+  - name: fixed-certificates
+    description: SAML applications that need each new signing certificate
+    command: ["{{ command }}", fixed-certificates]
+    from: one
+
 actions:
   - name: status
     description: Show the nodes, and how the realms differ from the spec
@@ -603,6 +642,12 @@ actions:
     command: ["{{ command }}", reset]
     role: admin
     confirm: Changes by hand will be overwritten
+  - name: migrate
+    description: Migrate a restored database to the service's version of Keycloak
+    command: ["{{ command }}", migrate]
+    role: admin
+    confirm: Keycloak stops on all nodes meanwhile
+    timeout: 24h
   - name: import
     description: Create a realm from a file
     command: ["{{ command }}", import]

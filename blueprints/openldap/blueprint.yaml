@@ -48,6 +48,15 @@ parameters:
     secret: true
     default: ""
     description: Additional password of cn=reader. Set it while you move applications to a new password
+  writerPassword:
+    type: string
+    pattern: "^[^\\r\\n]*$"
+    expected: one line of text
+    secret: true
+    default: ""
+    description: >-
+      Password of cn=writer, an account that adds and changes people, but deletes none. Shoal fills this in for a Keycloak
+      that uses the directory. If empty, the account doesn't exist
   replication:
     type: boolean
     default: true
@@ -105,8 +114,7 @@ parameters:
     additionalProperties: false
     default: {}
     examples: [{ minLength: 12, maxFailures: 10 }]
-    description: >-
-      Rules for users' passwords and lockouts. Without at least one rule, locked and disabled users can log in
+    description: Rules for users' passwords and lockouts
   indexes:
     type: object
     propertyNames: { pattern: "^[A-Za-z][A-Za-z0-9-]*$", expected: an attribute's name }
@@ -327,6 +335,13 @@ steps:
     type: file
     path: "{{ config }}/reader.json"
     content: "{% if params.readerPassword == '' %}false{% else %}true{% endif %}"
+    owner: openldap
+    mode: "0600"
+    notify: restart
+  - id: writer
+    type: file
+    path: "{{ config }}/writer.json"
+    content: "{{ params.writerPassword | json }}"
     owner: openldap
     mode: "0600"
     notify: restart

@@ -43,6 +43,7 @@ class Server(Node):
         backups = {"backupDirectory": str(self.root), "backupsKept": 1, "restore": "ask"}
         self.write("jobs.json", {"cleaner": {}, "compareEvery": "1h"} | backups)
         self.write("reader.json", True)
+        self.write("writer.json", "for Keycloak")
         self.set_readers("for applications")
         self.define()
 
@@ -118,6 +119,25 @@ class Imports(OnServers):
         self.assertIn("Insufficient access", deletion.stdout)
         self.assertFalse(server.admits("cn=reader", "from the spec"))
 
+    def test_the_writer_adds_and_changes_people_but_deletes_none_and_reads_no_password(self):
+        (server,) = self.started("a")
+        writer, ann = ("cn=writer", "for Keycloak"), f"uid=ann,{SUFFIX}"
+
+        def change(text):
+            file = self.root / "change.ldif"
+            file.write_text(text)
+            return server.as_user("ldapmodify", *writer, "-a", "-f", file)
+
+        self.succeeds(change(person("ann")))
+        self.succeeds(server.as_user("ldappasswd", *writer, "-s", "secret", ann))
+        self.assertTrue(server.admits(ann, "secret"))
+        self.assertNotIn("userPassword", self.succeeds(server.as_user("ldapsearch", *writer, "-b", ann)))
+        self.succeeds(change(f"dn: {ann}\nchangetype: modify\nadd: pwdStartTime\npwdStartTime: 20991231000000Z\n"))
+        self.assertFalse(server.admits(ann, "secret"))
+        group = f"dn: cn=admins,{SUFFIX}\nobjectClass: groupOfNames\ncn: admins\nmember: {ann}\n"
+        for refused in (change(group), server.as_user("ldapdelete", *writer, ann)):
+            self.assertIn("Insufficient access", refused.stdout)
+
     def test_all_servers_accept_a_new_password_of_the_reader_once_one_has_it(self):
         first, second = servers = self.started("a", "b")
         first.set_readers("new", "spare")
@@ -166,17 +186,13 @@ class Imports(OnServers):
             "ns", password, "nsUniqueId: 1", "nsAccountLock: false", opendj[0]
         )
         output = self.succeeds(server.load(text))
-        self.assertRegex(output, r"ds-sync-hist \(1\).*pwdChangedTime \(2\)")
+        self.assertRegex(output, r"ds-sync-hist \(1\)")
         self.assertEqual(server.values("entryUUID", "(uid=dj)"), [uuid])
-        for lock in (
-            "ds-pwp-account-disabled: true",
-            "nsAccountLock: TRUE",
-            "pwdAccountLockedTime: 000001010000Z",
-        ):
-            self.assertRegex(
-                self.refused(server.load(person("gone", lock, password))), "uid=gone,.* could log in"
-            )
-        self.succeeds(server.load(person("gone", "nsAccountLock: true")))
+        locks = ("ds-pwp-account-disabled: true", "nsAccountLock: TRUE", "pwdAccountLockedTime: 000001010000Z")
+        for number, lock in enumerate(locks):
+            self.succeeds(server.load(person(f"gone{number}", lock, password)))
+            self.assertFalse(server.admits(f"uid=gone{number},{SUFFIX}", "secret"), "without a passwordPolicy")
+        self.assertTrue(server.admits(f"uid=ns,{SUFFIX}", "secret"))
         self.assertIn("unknown attribute shoeSize", self.refused(server.load(person("x", "shoeSize: 9"))))
 
     def test_the_output_of_ldapsearch_is_read_unless_the_search_failed(self):
@@ -265,7 +281,7 @@ class PasswordPolicy(OnServers):
         for name in ("ann", "ann", "bob"):
             a.admits(f"uid={name},{SUFFIX}", "wrong")
         self.until(lambda: b.values("pwdAccountLockedTime"))
-        self.assertEqual(self.logins(b, "ann"), ["ann"], "it has no policy yet")
+        self.assertEqual(self.logins(b, "ann"), [], "also without rules of its own")
         self.redefine(b, passwordPolicy=policy)
         c = self.add(Server, "c")
         c.define(passwordPolicy=policy)
@@ -308,7 +324,10 @@ class PasswordPolicy(OnServers):
         server.define(schemas={"old": text}, passwordPolicy={"minLength": 8})
         self.assertIn("schemas.old: line 1", self.refused(server.command("prepare")))
         server.define(schemas={"old": text})
-        self.succeeds(server.command("prepare"))
+        self.deploy(server, server)
+        self.healthy(server)
+        locked = person("gone", "nsAccountLock: TRUE", "userPassword: secret")
+        self.assertRegex(self.refused(server.load(locked)), "uid=gone,.* could log in")
 
 
 class Data(OnServers):

@@ -83,10 +83,10 @@ class Admin:
             raise Refused(f"Keycloak answered {method} /admin/realms{path} with {status}: {reason(text)}")
         return json.loads(text) if text else None
 
-    def all(self, path: str) -> list[Any]:
+    def all(self, path: str, query: str = "") -> list[Any]:
         found: list[Any] = []
         while True:
-            page = self.call("GET", f"{path}?first={len(found)}&max=500")
+            page = self.call("GET", f"{path}?first={len(found)}&max=500&{query}")
             found += page
             if len(page) < 500:
                 return found

@@ -13,6 +13,7 @@ import judge
 import peers
 import provide
 import realms
+import saml
 from judge import Refused
 
 LARGEST_FILE = 10 * 2**20
@@ -86,6 +87,11 @@ def status(as_json: bool) -> int:
             print(f"{one['node']:{width}}  {one['version'] or '-':8}  {'ready' if one['ready'] else 'not ready'}")
         print("\n".join(problems) or "The realms match the spec.")
     return int(bool(problems) or not all(one["ready"] for one in nodes))
+
+
+def fixed_certificates() -> None:
+    settings, wanted, api = connected()
+    print(json.dumps(list(saml.holders(api, wanted["keys"], settings["options"]["hostname"]))))
 
 
 def reset() -> None:

@@ -12,6 +12,7 @@ from dataclasses import dataclass, field
 from typing import Any, Iterator, Literal
 
 from judge import digest
+from safeguards import OWN_VALUES
 
 Path = tuple[str, ...]
 
@@ -32,9 +33,10 @@ class Difference:
     """
     changed: only in the spec; drift: only in Keycloak; conflict: in both.
     missing: a client isn't in Keycloak yet; deleted: it was there.
+    removed: the spec no longer has it.
     """
 
-    kind: Literal["changed", "drift", "conflict", "missing", "deleted"]
+    kind: Literal["changed", "drift", "conflict", "missing", "deleted", "removed"]
     client: str | None
     path: Path = ()
     wanted: Any = field(default=None, repr=False)
@@ -95,6 +97,17 @@ def objects(realm: dict[str, Any]) -> dict[str | None, dict[str, Any]]:
 
 def live_mark(live: Any, path: Path) -> str:
     return mark({"/".join(path): at(live, path)})
+
+
+def is_touched(live: Any, path: Path, untouched: list[str]) -> bool:
+    """Whether a person has set the value. untouched: the marks in the record."""
+    key = "/".join(path)
+    return live_mark(live, path) not in untouched and not (key in OWN_VALUES and covers(at(live, path), OWN_VALUES[key]))
+
+
+def changes_to(client: str | None, values: dict[str, Any]) -> list[Difference]:
+    """values: by their paths, as in the record."""
+    return [Difference("changed", client, tuple(key.split("/")), value) for key, value in values.items()]
 
 
 def entries(realm: dict[str, Any]) -> Iterator[tuple[str, Path, dict[str, Any]]]:
@@ -168,9 +181,9 @@ def differences(wanted: dict[str, Any], live: dict[str, Any], record: dict[str, 
                 continue
             is_new = before != mark(value)
             is_unset = before is None and now in (None, "", [], MASK)
-            is_touched = not is_unset and live_mark(found[name], path) not in untouched
-            if is_new or is_touched:
-                kind = "conflict" if is_new and is_touched else "changed" if is_new else "drift"
+            is_by_hand = not is_unset and (is_touched(found[name], path, untouched) if is_new else live_mark(found[name], path) not in untouched)
+            if is_new or is_by_hand:
+                kind = "conflict" if is_new and is_by_hand else "changed" if is_new else "drift"
                 result.append(Difference(kind, name, path, value))
     return result
 
@@ -201,7 +214,13 @@ def patched(live: dict[str, Any], changes: list[Difference], wanted: dict[str, A
         for key in one.path[:-1]:
             place[key] = place.get(key) or {}
             place = place[key]
-        place[one.path[-1]] = one.wanted
+        if one.wanted is not None:
+            place[one.path[-1]] = one.wanted
+        elif one.client is None and place is not result:
+            del place[one.path[-1]]
+        else:
+            # Keycloak ignores null, and takes an empty value for none.
+            place[one.path[-1]] = type(place[one.path[-1]])()
     for key in mail_secrets(live, changes):
         result["smtpServer"][key] = at(wanted, ("smtpServer", key)) or MASK
     return result

@@ -10,14 +10,17 @@ import psycopg2
 from judge import Refused
 
 
-def ask(settings: dict[str, Any], statement: str) -> Any:
-    """The first value of the result."""
+def connect(settings: dict[str, Any]) -> Any:
     options = settings["options"]
     place = {"host": options["db-url-host"], "port": options["db-url-port"], "dbname": options["db-url-database"]}
     tls = {name: value for name, value in parse_qsl(options["db-url-properties"]) if name.startswith("ssl")}
+    return psycopg2.connect(user=options["db-username"], password=options["db-password"], connect_timeout=5, keepalives_idle=10, keepalives_interval=5, **place, **tls)
+
+
+def ask(settings: dict[str, Any], statement: str) -> Any:
+    """The first value of the result."""
     try:
-        connection = psycopg2.connect(user=options["db-username"], password=options["db-password"], connect_timeout=5, **place, **tls)
-        with closing(connection), connection.cursor() as cursor:
+        with closing(connect(settings)) as connection, connection.cursor() as cursor:
             cursor.execute(statement)
             return cursor.fetchone()[0]
     except psycopg2.Error as error:

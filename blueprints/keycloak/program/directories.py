@@ -1,138 +1,142 @@
-"""Makes a service with the blueprint openldap the source of a realm's users and groups."""
+"""Makes a directory the source of a realm's users and groups, and repairs what Shoal has set for that."""
 
-import re
+import json
 import uuid
+from collections.abc import Iterable
 from typing import Any
 
 import directory_search
+import directory_settings
+import realms
 from admin import Admin
-from judge import Refused
+from directory_settings import FILTER, OWN, Settings
+from judge import Refused, digest
 
-Settings = dict[str, Any]
-
+NAME = "shoal:directory"
 PROVIDER = "org.keycloak.storage.UserStorageProvider"
 MAPPER = "org.keycloak.storage.ldap.mappers.LDAPStorageMapper"
-FILTER = "customUserSearchFilter"
+# The realm's attribute with a digest of the parameter `directory`, and the names in its `settings`.
+RECORD = "shoal.directory"
 
 
-def provider(directory: Settings, urls: str) -> Settings:
-    """`directory`: the parameter. `urls`: the servers, separated by spaces. Java tries them in this order."""
-    own = {
-        "enabled": True,
-        "vendor": "other",
-        "connectionUrl": urls,
-        "connectionTimeout": 3000,
-        "readTimeout": 10000,
-        "connectionPooling": True,
-        "useTruststoreSpi": "always",
-        "authType": "simple",
-        "bindDn": "cn=reader",
-        "bindCredential": directory["password"],
-        "editMode": "READ_ONLY",
-        "usersDn": directory["suffix"],
-        # The whole subtree, also for groups.
-        "searchScope": 2,
-        "pagination": True,
-        "userObjectClasses": "inetOrgPerson",
-        "usernameLDAPAttribute": "uid",
-        "rdnLDAPAttribute": "uid",
-        "uuidLDAPAttribute": "entryUUID",
-        # A cached user would keep the groups that the directory has taken away.
-        "cachePolicy": "NO_CACHE",
-        # A disabled user looks like a deleted one. Keycloak would forget its ID, roles and second factors.
-        "removeInvalidUsersEnabled": False,
-    }
-    return own | dict(directory.get("settings", {}))
-
-
-def with_enabled(own: str, enabled: str) -> str:
-    """Adds `enabled` to a filter, in place of the one that was added before."""
-    added = r"\(!\(\|\(pwdEndTime<=\w+\)" + re.escape(directory_search.LOCKED) + r"\)\)"
-    found = re.fullmatch(rf"\(&(.*){added}\)", own, re.DOTALL)
-    rest = found[1] if found else own.strip()
-    return f"(&{rest}{enabled})" if enabled else rest
-
-
-def enabled_users(directory: Settings | None, urls: str) -> str | None:
+def enabled_users(directory: Settings, urls: str) -> str | None:
     """The filter for users who aren't disabled. None: unknown, so the one in Keycloak should stay."""
     try:
-        return directory_search.enabled_filter(directory, urls) if directory and urls else None
+        return directory_search.enabled_filter(directory, urls) if "service" in directory else ""
     except Refused:
         return None
 
 
-def mappers(groups_base: str) -> dict[str, tuple[str, Settings]]:
-    """Kind and settings by name."""
-    # Keycloak's own would take cn, which has the last name too.
-    first_name = {"user.model.attribute": "firstName", "ldap.attribute": "givenName", "read.only": True}
-    groups = {
-        "groups.dn": groups_base,
-        "mode": "READ_ONLY",
-        "group.object.classes": "groupOfNames",
-        "group.name.ldap.attribute": "cn",
-        "membership.ldap.attribute": "member",
-        "membership.attribute.type": "DN",
-        "preserve.group.inheritance": False,
-    }
-    return {
-        "first name": ("user-attribute-ldap-mapper", first_name),
-        "groups": ("group-ldap-mapper", groups),
-    }
+def components(admin: Admin, realm: str, parent: str, kind: str) -> dict[str, Settings]:
+    return {one["name"]: one for one in admin.call("GET", f"/{realm}/components?parent={parent}&type={kind}")}
 
 
-def text(value: Any) -> str:
-    return str(value).lower() if isinstance(value, bool) else str(value)
+def put(admin: Admin, realm: str, component: Settings, settings: Settings) -> str:
+    """Creates or changes a component, and returns its ID. Its other settings stay."""
+    path = f"/{realm}/components"
+    config = {key: [directory_settings.text(value)] for key, value in settings.items()}
+    if "id" not in component:
+        # All nodes do this at once. With the same ID, only one of them creates it.
+        identity = str(uuid.uuid5(uuid.NAMESPACE_URL, f"{component['parentId']}/{component['name']}"))
+        admin.call("POST", path, component | {"id": identity, "config": config}, allowed=409)
+        return identity
+    if changed := [key for key, value in config.items() if component["config"].get(key, [""]) != value]:
+        admin.call("PUT", f"{path}/{component['id']}", component | {"config": component["config"] | config})
+        print(f"realm {realm}: set {', '.join(changed)} of {component['name']}")
+    return str(component["id"])
 
 
-def put(admin: Admin, realm: str, component: Settings, settings: Settings, enabled: str | None = None) -> str:
-    """Creates or changes a component, and returns its ID. Its other settings stay, also an own filter."""
-    path, parent = f"/{realm}/components", component["parentId"]
-    present = admin.call("GET", f"{path}?parent={parent}&type={component['providerType']}")
-    found = next((one for one in present if one["name"] == component["name"]), None)
-    config = (found["config"] if found else {}) | {key: [text(value)] for key, value in settings.items()}
-    if enabled is not None:
-        config[FILTER] = [with_enabled("".join(config.get(FILTER, [])), enabled)]
-    if found:
-        admin.call("PUT", f"{path}/{found['id']}", found | {"config": config})
-        return str(found["id"])
-    # All nodes do this at once. With the same ID, only one of them creates it.
-    identity = str(uuid.uuid5(uuid.NAMESPACE_URL, f"{parent}/{component['name']}"))
-    admin.call("POST", path, component | {"id": identity, "config": config}, allowed=409)
-    return identity
-
-
-def apply(admin: Admin, realm: str, directory: Settings | None, urls: str, enabled: str | None) -> None:
+def apply(admin: Admin, realm: str, directory: Settings | None, urls: str, is_changed: bool) -> None:
     """
-    `enabled`: see `enabled_users`. Without a directory, the provider is only disabled. Deleting it would
-    delete what its users set up.
+    `is_changed`: since this node last did this. Otherwise it only repairs, and leaves another revision's alone.
+    Without a directory, the provider is only disabled. Deleting it would delete what its users set up.
     """
-    parent = admin.call("GET", f"/{realm}")["id"]
-    component = {"name": "shoal:directory", "providerId": "ldap", "providerType": PROVIDER}
-    settings = provider(directory, urls) if directory else {"enabled": False}
-    identity = put(admin, realm, component | {"parentId": parent}, settings, enabled)
-    wanted = mappers(directory_search.groups_base(directory)) if directory else {}
-    for name, (kind, own) in wanted.items():
-        mapper = {"name": name, "providerId": kind, "providerType": MAPPER, "parentId": identity}
-        put(admin, realm, mapper, own)
-    print(f"realm {realm}: {f'its users come from {urls}' if directory else 'its directory is disabled'}")
+    live = admin.call("GET", f"/{realm}")
+    record = json.loads(live.get("attributes", {}).get(RECORD, "{}"))
+    if not is_changed and record.get("digest") != digest(directory):
+        return
+    new = {"name": NAME, "providerId": "ldap", "providerType": PROVIDER, "parentId": live["id"]}
+    component = components(admin, realm, live["id"], PROVIDER).get(NAME, new)
+    present = {key: "".join(values) for key, values in component.get("config", {}).items()}
+    brokers = admin.call("GET", f"/{realm}/identity-provider/instances?briefRepresentation=true")
+    admits_strangers = live["registrationAllowed"] or any(one["enabled"] for one in brokers)
+    settings: Settings = {"enabled": False, "syncRegistrations": False}
+    if directory:
+        settings = dict.fromkeys(record.get("settings", []), "")
+        settings |= directory_settings.provider(directory, urls, admits_strangers)
+        settings[FILTER] = directory_settings.user_filter(
+            settings.get(FILTER), present.get(FILTER, ""), enabled_users(directory, urls)
+        )
+    if present and not is_changed and settings.get("bindDn") == present.get("bindDn"):
+        # Keycloak masks the one, and nodes can see the other differently.
+        del settings["bindCredential"], settings["connectionUrl"]
+    adds_people = directory_settings.text(settings["syncRegistrations"]) == "true"
+    if adds_people != (present.get("syncRegistrations") == "true"):
+        let_people_edit_mail(admin, realm, not adds_people)
+    if directory or present:
+        parent = put(admin, realm, component, settings)
+    if directory:
+        put_mappers(admin, realm, parent, directory_settings.mappers(directory, settings))
+    put_claims(admin, realm, (directory or {}).get("claims", {}))
+    names = sorted((directory or {}).get("settings", {}))
+    realms.set_attribute(admin, realm, RECORD, {"digest": digest(directory), "settings": names})
+
+
+def put_mappers(admin: Admin, realm: str, parent: str, wanted: dict[str, tuple[str, Settings]]) -> None:
+    present = components(admin, realm, parent, MAPPER)
+    for name, one in present.items():
+        if name.startswith(OWN) and name not in wanted:
+            admin.call("DELETE", f"/{realm}/components/{one['id']}", allowed=404)
+    for name, (kind, settings) in wanted.items():
+        new = {"name": name, "providerId": kind, "providerType": MAPPER, "parentId": parent}
+        put(admin, realm, present.get(name, new), settings)
+
+
+def put_claims(admin: Admin, realm: str, claims: Iterable[str]) -> None:
+    """Into the scope profile, which clients have by default."""
+    wanted = {mapper["name"]: mapper for mapper in map(directory_settings.claim_mapper, claims)}
+    scopes = [one for one in admin.call("GET", f"/{realm}/client-scopes") if one["name"] == "profile"]
+    if wanted and not scopes:
+        raise Refused(f"realm {realm}: directory.claims needs the client scope profile")
+    for scope in scopes:
+        path = f"/{realm}/client-scopes/{scope['id']}/protocol-mappers/models"
+        for one in scope.get("protocolMappers", []):
+            if one["name"] in wanted and wanted[one["name"]]["config"].items() <= one["config"].items():
+                del wanted[one["name"]]
+            elif one["name"].startswith(OWN):
+                admin.call("DELETE", f"{path}/{one['id']}", allowed=404)
+        for mapper in wanted.values():
+            admin.call("POST", path, mapper, allowed=409)
+
+
+def let_people_edit_mail(admin: Admin, realm: str, is_allowed: bool) -> None:
+    """Applications trust the directory's addresses, so nobody may choose their own there."""
+    profile: dict[str, Any] = admin.call("GET", f"/{realm}/users/profile")
+    for attribute in profile["attributes"]:
+        if attribute["name"] == "email":
+            editors = ["admin", "user"] if is_allowed else ["admin"]
+            attribute["permissions"] = {"view": ["admin", "user"], "edit": editors}
+    admin.call("PUT", f"/{realm}/users/profile", profile)
 
 
 def problem(admin: Admin, realm: str, directory: Settings, urls: str) -> str | None:
     """Why Keycloak can't read the directory, or lets in people whom it shouldn't."""
-    service = directory["service"]
+    service = directory.get("service")
     if not urls:
         return f"realm {realm}: no node runs its directory {service}"
-    settings = provider(directory, urls)
+    settings = directory_settings.provider(directory, urls, False)
     keys = ("connectionUrl", "connectionTimeout", "useTruststoreSpi", "authType", "bindDn", "bindCredential")
-    test = {key: text(settings[key]) for key in keys} | {"action": "testAuthentication"}
+    test = {key: directory_settings.text(settings[key]) for key in keys} | {"action": "testAuthentication"}
     try:
         admin.call("POST", f"/{realm}/testLDAPConnection", test)
     except Refused as refusal:
         cause = str(refusal).rpartition(": ")[2]
         advice = f"Check that {service} runs, and that its readerPassword is the realm's directory.password"
+        advice = advice if service else "Check its url, bindDn, password and certificate"
         return f"realm {realm} can't log in at its directory ({cause}). {advice}"
     try:
-        return "; ".join(f"realm {realm}: {gap}" for gap in gaps(directory, urls)) or None
+        found = gaps(directory, urls) if service else []
+        return "; ".join(f"realm {realm}: {gap}" for gap in found) or None
     except Refused as refusal:
         return f"realm {realm}: its directory can't be checked for disabled users and groups: {refusal}"
 

@@ -5,45 +5,54 @@ import os
 import subprocess
 import time
 from collections import defaultdict
-from typing import Any
+from collections.abc import Collection
 
 import host
+from directory_settings import FILTER, LOCKED, Settings, groups_base, user_filter
 from judge import Refused
 
-Settings = dict[str, Any]
 Entry = dict[str, list[str]]
 
 PEOPLE = "(objectClass=inetOrgPerson)"
 EPOCH = "19700101000000Z"
-# Any other time is a lockout after wrong passwords. Anyone can cause that, so it must not end sessions.
-LOCKED = "(pwdAccountLockedTime=000001010000Z)"
-SIZE_LIMIT_EXCEEDED = 4
+SIZE_LIMIT_EXCEEDED, NO_SUCH_OBJECT = 4, 32
+
+
+def run(
+    program: str, login: tuple[str, str], urls: str, words: list[str], ldif: str, allowed: Collection[int]
+) -> str:
+    """`allowed`: LDAP's result codes besides success."""
+    trust = {"LDAPTLS_CACERT": str(host.CONFIG / "ca.pem"), "LDAPTLS_REQCERT": "demand"}
+    with open(os.memfd_create("password"), "wb", buffering=0) as password:
+        password.write(login[1].encode())
+        file = f"/proc/{os.getpid()}/fd/{password.fileno()}"
+        try:
+            # In a process of its own, because the library stops all threads while a server hangs.
+            done = subprocess.run(
+                [program, "-x", "-o", "nettimeout=3", "-H", urls, "-D", login[0], "-y", file, *words],
+                input=ldif,
+                capture_output=True,
+                encoding="utf-8",
+                errors="replace",
+                env=os.environ | trust,
+                timeout=10,
+            )
+        except subprocess.TimeoutExpired:
+            raise Refused("it didn't answer within 10 s") from None
+    if done.returncode not in (0, *allowed):
+        raise Refused(" ".join(done.stderr.split()))
+    return done.stdout
 
 
 def search(
     directory: Settings, urls: str, base: str, query: str, attribute: str, most: int = 0
 ) -> list[Entry]:
     """The entries with their `dn` and one attribute, by names in lower case. `most`: 0 for all."""
-    # In a process of its own, because the library stops all threads while a server hangs.
-    command = ["ldapsearch", "-xLLL", "-o", "ldif-wrap=no", "-o", "nettimeout=3", "-H", urls]
-    command += ["-D", "cn=reader", "-y", "/dev/stdin", "-b", base]
-    command += ["-z", str(most)] if most else ["-E", "pr=100/noprompt"]
-    trust = {"LDAPTLS_CACERT": str(host.CONFIG / "ca.pem"), "LDAPTLS_REQCERT": "demand"}
-    try:
-        done = subprocess.run(
-            [*command, query, attribute],
-            input=directory["password"],
-            capture_output=True,
-            encoding="utf-8",
-            errors="replace",
-            env=os.environ | trust,
-            timeout=10,
-        )
-    except subprocess.TimeoutExpired:
-        raise Refused("it didn't answer within 10 s") from None
-    if done.returncode not in (0, SIZE_LIMIT_EXCEEDED if most else 0):
-        raise Refused(" ".join(done.stderr.split()))
-    return [entry for block in done.stdout.split("\n\n") if (entry := entry_of(block))]
+    limit = ["-z", str(most)] if most else ["-E", "pr=100/noprompt"]
+    words = ["-LLL", "-o", "ldif-wrap=no", "-b", base, *limit, query, attribute]
+    allowed = [SIZE_LIMIT_EXCEEDED] if most else []
+    text = run("ldapsearch", ("cn=reader", directory["password"]), urls, words, "", allowed)
+    return [entry for block in text.split("\n\n") if (entry := entry_of(block))]
 
 
 def entry_of(ldif: str) -> Entry:
@@ -84,8 +93,11 @@ def filter_for(ends: list[str], now: str) -> str:
     return f"(!(|(pwdEndTime<={last}){LOCKED}))"
 
 
-def groups_base(directory: Settings) -> str:
-    return str(directory.get("groupsBase", directory["suffix"]))
+def is_hidden(directory: Settings, urls: str, name: str) -> bool:
+    """Whether Keycloak's filter leaves out the entry with this DN, or it is gone."""
+    query = user_filter(directory.get("settings", {}).get(FILTER, PEOPLE), "", enabled_filter(directory, urls))
+    words = ["-LLL", "-s", "base", "-b", name, query, "1.1"]
+    return not run("ldapsearch", ("cn=reader", directory["password"]), urls, words, "", [NO_SUCH_OBJECT]).strip()
 
 
 def namesakes(directory: Settings, urls: str) -> list[list[str]]:

@@ -10,6 +10,7 @@ import commands
 import database
 import extensions
 import host
+import migration
 import serve
 import server
 import upgrade
@@ -30,16 +31,19 @@ INTERNAL = {
     "drop-extensions": extensions.drop,
     "is-prepared": lambda: int(not server.record(settings())),
     "prepare": lambda: server.prepare(settings()),
+    "is-migrated": lambda: int(not migration.is_done(settings())),
+    "undo-migrate": lambda: migration.undo(settings()),
     "is-known-compatible": lambda: int(not upgrade.is_known_compatible(settings())),
     "check-compatible": lambda: upgrade.check(settings()),
     "validate": commands.validate,
     "is-provided": lambda: int(not commands.is_provided()),
     "wait-provided": commands.wait_provided,
+    "fixed-certificates": commands.fixed_certificates,
     "is-adopted": lambda unit: int(not adopt.is_adopted(unit)),
     "adopt": adopt.adopt,
     "undo-adopt": adopt.undo,
     "load-export": lambda data: adopt.load_export(Path(data)),
-    "run-server": lambda: server.start(settings(), host.read("wanted.json")),
+    "run-server": lambda: server.start(migration.wait_until_allowed(), host.read("wanted.json")),
     "run-monitor": serve.serve,
 }
 
@@ -58,6 +62,7 @@ def parser() -> ArgumentParser:
     command("first-password", "Show the first password of the user admin", lambda _: print(host.read("wanted.json")["adminPassword"]))
     reset = command("reset", "Set the realms back to the values in the spec", lambda _: commands.reset())
     reset.add_argument("--yes", action="store_true", required=True, help="confirm that changes by hand are overwritten")
+    command("migrate", "Migrate a restored database to this version of Keycloak, with downtime", lambda _: migration.run(settings()))
     load = command("import", "Create a realm from a file, also of an older Keycloak", lambda given: commands.import_realm(given.file))
     load.add_argument("file", type=Path, help="the realm as JSON")
     return top

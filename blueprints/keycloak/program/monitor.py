@@ -5,12 +5,15 @@ import math
 import threading
 import time
 import traceback
+from contextlib import suppress
 from typing import Any, Callable
 from urllib.parse import quote
 
+import directory_locks
 import extensions
 import host
 import judge
+import migration
 import peers
 import provide
 import realms
@@ -18,6 +21,7 @@ import server
 from admin import Admin, Port
 from judge import Refused
 from kit_probe import Probe
+from schemas import minor_of
 
 
 class Monitor:
@@ -38,6 +42,8 @@ class Monitor:
         # The digest of wanted.json that was tried last, how that ended, and when to try again.
         self.tried: dict[str, Any] = {"digest": None, "problem": None, "failures": 0}
         self.due = 0.0
+        # By realm: up to when its disabled users have reached the directory.
+        self.locked_until: dict[str, int] = {}
 
     def start(self) -> None:
         for work, seconds in ((self.provide, 0.5), (self.connect_anew, 2), (self.watch_peers, 5), (self.watch_realms, 30), (self.watch_extensions, 30)):
@@ -86,7 +92,7 @@ class Monitor:
 
     def state(self) -> dict[str, Any]:
         own = {"isRunning": self.is_running, "isReady": self.not_ready is None, "digest": self.settings["digest"], "extensions": self.extensions}
-        return own | {"time": time.time(), "version": self.settings["version"], "metadata": self.metadata, "tried": self.tried}
+        return own | {"time": time.time(), "version": self.settings["version"], "metadata": self.metadata, "tried": self.tried, "canStop": True}
 
     def figures(self) -> dict[str, float]:
         try:
@@ -115,6 +121,13 @@ class Monitor:
         self.readiness()
         self.others = peers.ask(self.settings)
         self.clock = judge.clock({name: state["behind"] for name, state in self.others.items()})
+        # This node may have been cut off while the others were upgraded.
+        if self.is_running and len({minor_of(state["version"]) for state in [self.settings, *self.others.values()]}) > 1:
+            self.check_database()
+
+    def check_database(self) -> None:
+        with suppress(Refused):
+            migration.stop_unless_allowed(self.settings)
 
     def watch_extensions(self) -> None:
         self.extension_warnings = extensions.warnings(self.extensions, self.others)
@@ -128,7 +141,20 @@ class Monitor:
         api = Admin(self.settings, wanted["secret"], timeout=30)
         try:
             self.differences = provide.problems(self.settings, wanted, api)
+            self.differences += self.follow_locks(wanted, api)
             names = realms.names(api)
             self.sessions = sum(int(one["active"]) for name in names for one in api.call("GET", f"/{quote(name, safe='')}/client-session-stats"))
         except Refused as refusal:
             self.sessions, self.differences = None, [f"the realms can't be compared: {refusal}"]
+
+    def follow_locks(self, wanted: dict[str, Any], api: Admin) -> list[str]:
+        """Returns the problems."""
+        found = []
+        for name, realm in wanted["realms"].items():
+            source = realm.get("directory", {})
+            if "writerPassword" in source and (urls := provide.servers(name, source)):
+                try:
+                    self.locked_until[name] = directory_locks.follow(api, name, source, urls, self.locked_until.get(name, 0))
+                except Refused as refusal:
+                    found.append(f"realm {name}: its directory may still accept people who were disabled in Keycloak: {refusal}")
+        return found

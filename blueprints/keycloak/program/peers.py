@@ -9,12 +9,12 @@ from typing import Any
 import host
 
 
-def state_at(address: str, port: int) -> dict[str, Any] | None:
+def state_at(address: str, port: int, path: str = "/state") -> dict[str, Any] | None:
     """A monitor's /state. `behind`: by how many seconds its clock is behind this node's. None without an answer."""
     connection = http.client.HTTPConnection(address, port, timeout=4)
     try:
         before = time.time()
-        connection.request("GET", "/state")
+        connection.request("GET", path)
         state = json.load(connection.getresponse())
         return state | {"behind": (before + time.time()) / 2 - state["time"]}
     except (OSError, http.client.HTTPException, ValueError, KeyError):

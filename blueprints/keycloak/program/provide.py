@@ -5,6 +5,7 @@ from typing import Any
 import admin
 import definition
 import directories
+import directory_settings
 import host
 import keys
 import logins
@@ -19,19 +20,25 @@ def definitions(settings: dict[str, Any], wanted: dict[str, Any]) -> dict[str, d
     found = {}
     for name, realm in wanted["realms"].items():
         found[name] = definition.of(name, realm.get("definition", {}), settings["version"], host.COMMAND)
+        if is_read_only(realm):
+            found[name] = {key: value for key, value in found[name].items() if key != "resetPasswordAllowed"}
         definition.need_real_secrets(f"realms.{name}.definition", found[name], settings["moreOptions"])
         if mistake := name in wanted["keys"] and keys.mistake(name, wanted["keys"][name], found[name]):
             raise Refused(mistake)
     return found
 
 
+def is_read_only(realm: dict[str, Any]) -> bool:
+    return "directory" in realm and directory_settings.edit_mode(realm["directory"]) == "READ_ONLY"
+
+
 def mark(realm: dict[str, Any]) -> str:
-    return digest([realm.get("definition"), realm.get("overwrite")])
+    return digest([realm.get("definition"), realm.get("overwrite"), is_read_only(realm)])
 
 
-def servers(realm: str) -> str:
+def servers(realm: str, directory: dict[str, Any] | None) -> str:
     """The URLs of a realm's directory. Empty until a node runs it."""
-    return host.load(host.CONFIG / "directories.json").get(realm, "")
+    return (directory or {}).get("url") or host.load(host.CONFIG / "directories.json").get(realm, "")
 
 
 def validate(settings: dict[str, Any], wanted: dict[str, Any], api: admin.Admin | None) -> None:
@@ -39,7 +46,7 @@ def validate(settings: dict[str, Any], wanted: dict[str, Any], api: admin.Admin 
     applied = host.load(APPLIED)
     for name, defined in definitions(settings, wanted).items():
         realm = wanted["realms"][name]
-        found = api and applied.get(f"realm {name}") != mark(realm) and realms.compared(api, name, defined)
+        found = api and applied.get(f"definition {name}") != mark(realm) and realms.compared(api, name, defined)
         if found:
             realms.refuse_conflicts(name, defined, found, realm.get("overwrite", False), settings["version"])
 
@@ -63,22 +70,23 @@ def provide(settings: dict[str, Any], wanted: dict[str, Any], reset: bool = Fals
     note("database", database)
     note("access", digest(wanted["secret"]))
     refusals, due = [], []
-    for name, defined in definitions(settings, wanted).items():
-        realm, own, is_new = wanted["realms"][name], wanted["keys"].get(name), False
+    defined_realms, present = definitions(settings, wanted), realms.names(api)
+    removed = {name: {} for name in present if f"definition {name}" in applied and name not in defined_realms}
+    for name, defined in (defined_realms | removed).items():
+        realm, own, is_new = wanted["realms"].get(name, {}), wanted["keys"].get(name), False
         try:
-            if applied.get(f"realm {name}") != mark(realm):
+            if applied.get(f"definition {name}") != mark(realm):
                 # If this fails halfway, the rollback has to apply the former definition again.
-                note(f"realm {name}", None)
-                is_new = realms.apply(api, name, defined, reset or realm.get("overwrite", False), settings["version"])
-                note(f"realm {name}", mark(realm))
-            source, urls = realm.get("directory"), servers(name)
-            marked = source and digest([source, urls])
-            enabled = directories.enabled_users(source, urls)
-            is_due = applied.get(f"directory {name}") != marked or enabled not in (None, applied.get(f"enabled {name}"))
-            if is_due and (urls or not source):
-                directories.apply(api, name, source, urls, enabled)
+                note(f"definition {name}", "in progress")
+                is_new = realms.apply(api, name, defined, reset or realm.get("overwrite", False), settings)
+                note(f"definition {name}", mark(realm))
+            source = realm.get("directory")
+            urls = servers(name, source)
+            marked = source and digest({"source": source, "urls": urls})
+            is_changed = applied.get(f"directory {name}") != marked
+            if urls if source else is_changed:
+                directories.apply(api, name, source, urls, is_changed)
                 note(f"directory {name}", marked)
-                note(f"enabled {name}", enabled)
         except Refused as refusal:
             refusals.append(str(refusal))
         try:
@@ -87,6 +95,11 @@ def provide(settings: dict[str, Any], wanted: dict[str, Any], reset: bool = Fals
                 note(f"keys {name}", None)
                 due.append(keys.apply(api, name, own, live, is_new, reset))
                 note(f"keys {name}", None if due[-1] else digest(own))
+        except Refused as refusal:
+            refusals.append(str(refusal))
+    for name in {*present, *defined_realms}:
+        try:
+            realms.protect(api, name, defined_realms.get(name, {}), is_read_only(wanted["realms"].get(name, {})))
         except Refused as refusal:
             refusals.append(str(refusal))
     clients = wanted.get("logins", [])
@@ -117,7 +130,7 @@ def problems(settings: dict[str, Any], wanted: dict[str, Any], api: admin.Admin)
         if problem := name in wanted["keys"] and keys.problem(name, wanted["keys"][name], now.live):
             found.append(problem)
         source = wanted["realms"][name].get("directory")
-        if problem := source and directories.problem(api, name, source, servers(name)):
+        if problem := source and directories.problem(api, name, source, servers(name, source)):
             found.append(problem)
     for login in wanted.get("logins", []):
         if logins.differs(api, login):

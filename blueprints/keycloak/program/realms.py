@@ -6,6 +6,9 @@ from typing import Any
 from urllib.parse import quote
 
 import compare
+import factory_settings
+import safeguards
+import take_back
 from admin import Admin
 from judge import Refused
 
@@ -17,6 +20,8 @@ class Comparison:
     live: dict[str, Any]
     record: dict[str, Any]
     differences: list[compare.Difference]
+    # By client: the protocol mappers that people made. They are left out of `live`.
+    other_mappers: dict[str, list[dict[str, Any]]]
 
     def of(self, *kinds: str) -> list[compare.Difference]:
         return [one for one in self.differences if one.kind in kinds]
@@ -29,7 +34,7 @@ def listed(differences: list[compare.Difference]) -> str:
 
 
 def names(admin: Admin) -> list[str]:
-    return [realm["realm"] for realm in admin.call("GET", "?briefRepresentation=true")]
+    return [realm["realm"] for realm in admin.call("GET", "?briefRepresentation=true") if not realm["realm"].startswith(factory_settings.PREFIX)]
 
 
 def compared(admin: Admin, name: str, wanted: dict[str, Any]) -> Comparison | None:
@@ -37,9 +42,10 @@ def compared(admin: Admin, name: str, wanted: dict[str, Any]) -> Comparison | No
     live = admin.call("GET", f"/{name}", allowed=404)
     if live is None:
         return None
-    live["clients"] = admin.all(f"/{name}/clients") if wanted.get("clients") else []
     record = json.loads(live.get("attributes", {}).get(RECORD, "{}"))
-    return Comparison(live, record, compare.differences(wanted, live, record))
+    clients = admin.all(f"/{name}/clients") if wanted.get("clients") or any(record.get("objects", {})) else []
+    live["clients"], other_mappers = take_back.split_mappers(clients, wanted, record)
+    return Comparison(live, record, compare.differences(wanted, live, record), other_mappers)
 
 
 def refuse_conflicts(name: str, wanted: dict[str, Any], found: Comparison, overwrite: bool, version: str) -> None:
@@ -76,35 +82,71 @@ def create(admin: Admin, realm: dict[str, Any], record: dict[str, Any] | None = 
     print(f"realm {realm['realm']}: created")
 
 
-def apply(admin: Admin, name: str, wanted: dict[str, Any], overwrite: bool, version: str) -> bool:
+def apply(admin: Admin, name: str, wanted: dict[str, Any], overwrite: bool, settings: dict[str, Any]) -> bool:
     """Returns whether it created the realm."""
     if admin.call("GET", f"/{name}", allowed=404) is None:
         create(admin, {"enabled": True} | wanted | {"realm": name}, compare.first_record(wanted))
     found = compared(admin, name, wanted)
-    refuse_conflicts(name, wanted, found, overwrite, version)
+    refuse_conflicts(name, wanted, found, overwrite, settings["version"])
     changes = found.differences if overwrite else found.of("changed", "missing")
-    created = {one.client for one in changes if not one.path}
-    update(admin, name, wanted, found, changes, created)
+    removed = list(take_back.changes(wanted, found.live, found.record, lambda live: factory_settings.of(admin, settings, name, live)))
+    created, failure = {one.client for one in changes if not one.path}, None
+    try:
+        add(admin, name, compare.additions(wanted, found.record), [client for client in wanted.get("clients", []) if client["clientId"] in created])
+        update(admin, name, wanted, found, changes + removed)
+        complete_saml_clients(admin, name, wanted)
+    except Refused as refusal:
+        failure = refusal
     after = compared(admin, name, wanted).live
     ignored = compare.ignored(changes, found.live, after)
-    left = ignored + [one for one in found.differences if one not in changes]
-    set_attribute(admin, name, RECORD, compare.next_record(wanted, after, found.record, created, left))
+    # Also after a failure, so that the rollback takes back what was set until then.
+    open_removals = compare.ignored(removed, found.live, after) if failure else []
+    left = ignored + open_removals + [one for one in found.differences if one not in changes]
+    record = compare.next_record(wanted, after, found.record, created, left)
+    record |= {"added": found.record.get("added", [])} if failure else {}
+    done = [one for one in removed if one not in open_removals]
+    set_attribute(admin, name, RECORD, take_back.extended(record, found.record, wanted, (found.live, after), done))
+    if failure:
+        raise failure
     if ignored:
         raise Refused(f"realm {name}: the admin API doesn't change {listed(ignored)}. Set it in the admin console first")
-    for one in changes:
-        print(f"realm {name}: {'set' if one.path else 'added'} {one}")
+    for one in changes + removed:
+        print(f"realm {name}: {'reset' if one in removed else 'set' if one.path else 'added'} {one}")
     return found.record.get("isNew", False)
 
 
-def update(admin: Admin, name: str, wanted: dict[str, Any], found: Comparison, changes: list[compare.Difference], created: set[str]) -> None:
-    add(admin, name, compare.additions(wanted, found.record), [client for client in wanted.get("clients", []) if client["clientId"] in created])
+def update(admin: Admin, name: str, wanted: dict[str, Any], found: Comparison, changes: list[compare.Difference]) -> None:
     for client, live in compare.objects(found.live).items():
         if own := [one for one in changes if one.client == client and one.path]:
             body = {key: value for key, value in compare.patched(live, own, wanted).items() if key != "clients"}
+            if client is not None:
+                body["protocolMappers"] = body["protocolMappers"] + found.other_mappers[client]
             try:
                 admin.call("PUT", f"/{name}" if client is None else f"/{name}/clients/{live['id']}", body)
             except Refused as refusal:
                 raise Refused(f"realm {name}: can't set {listed(own)}: {refusal}")
+
+
+def complete_saml_clients(admin: Admin, name: str, wanted: dict[str, Any]) -> None:
+    if clients := [client for client in wanted.get("clients", []) if client.get("protocol") == "saml"]:
+        found = compared(admin, name, wanted)
+        live = compare.objects(found.live)
+        for client in (client for client in clients if client["clientId"] in live):
+            values = safeguards.missing(safeguards.SAML, live[client["clientId"]], take_back.paths(client))
+            update(admin, name, wanted, found, compare.changes_to(client["clientId"], values))
+
+
+def protect(admin: Admin, name: str, wanted: dict[str, Any], is_read_only: bool) -> None:
+    """Turns on what safeguards.py has, also again after somebody has turned it off."""
+    path = f"/{quote(name, safe='')}"
+    live = admin.call("GET", path, allowed=404)
+    if live is None:
+        return
+    # Another node may have applied a newer revision.
+    recorded = json.loads(live.get("attributes", {}).get(RECORD, "{}")).get("objects", {}).get("", {}).get("spec", {})
+    if changes := compare.changes_to(None, safeguards.for_realm(live, {*recorded, *take_back.paths(wanted)}, is_read_only)):
+        admin.call("PUT", path, compare.patched(compare.objects(live)[None], changes))
+        print(f"realm {name}: set {', '.join(map(str, changes))}")
 
 
 def add(admin: Admin, name: str, additions: dict[str, Any], clients: list[dict[str, Any]]) -> None:

@@ -9,7 +9,9 @@ from monitor import Monitor
 
 def answer(monitor: Monitor, path: str) -> tuple[int, str, dict[str, str]]:
     """Status, body and headers."""
-    if path == "/state":
+    if path == "/check-database":
+        monitor.check_database()
+    if path in ("/state", "/check-database"):
         return 200, json.dumps(monitor.state()), {}
     if path == "/metrics":
         lines = (

@@ -39,8 +39,7 @@ def check(settings: server.Settings) -> None:
             why = done.stdout.strip().splitlines()[-1].split("not available. ")[-1].strip()
             raise Refused(
                 f"Keycloak can't make this change while {name} runs: {why} "
-                f"It needs downtime: back up the database, apply the spec without the service {host.SERVICE}, "
-                "then add the service again with the change."
+                f"It needs downtime. Run shoal service stop {host.SERVICE}, apply the change, and run shoal service start {host.SERVICE}"
             )
         host.store(ALLOWED, host.load(ALLOWED) | {pair(server.record(settings)["metadata"], other): True})
         print(f"Keycloak allows a rolling update from what {name} runs")

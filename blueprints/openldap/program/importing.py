@@ -22,6 +22,7 @@ import tools
 from directory import OWN_KEY, SUFFIX_KEY, Directory, Entry, connect, depth_of, is_below, is_placeholder, key_of, parent_of, reason, storable, text_of
 from kit_host import Refused, read
 from ldif_text import Record
+from slapd_conf import has_policy
 
 # Applications recognize entries by these, so a new entry keeps them. The server sets other operational attributes itself.
 KEPT = ("entryUUID", "createTimestamp", "creatorsName")
@@ -54,7 +55,7 @@ class Import:
         self._left_out: Counter = Counter()
         self._unusable: Counter = Counter()
         self._schema, self._key_of = local.schema(), local.keys()
-        self._has_policy = bool(read("definition.json").get("passwordPolicy"))
+        self._has_policy = has_policy(read("definition.json"))
         self._compared = ["*", *LOCKS] if self._has_policy else ["*"]
         self._types: dict[str, AttributeType | None] = {}
         self._mistakes = tools.Mistakes()
@@ -100,7 +101,7 @@ class Import:
             elif kind and (kind.usage == 0 or kind.names[0] in KEPT):
                 entry.setdefault(f"{kind.names[0]}{separator}{options}", []).append(value.strip() if kind.names[0] == "objectClass" else value)
             elif foreign.LOCKS.fullmatch(name) and foreign.boolean(value) != b"FALSE":
-                lock = f"line {line}: {record.dn}: this server ignores {name}, so the user could log in. Set the parameter passwordPolicy, or remove the userPassword or this line"
+                lock = f"line {line}: {record.dn}: this server ignores {name}, so the user could log in. Remove the password policy's attributes from the parameter schemas, or remove the userPassword or this line"
                 self._left_out[name] += 1
             elif foreign.LOCKS.fullmatch(name) or foreign.BOOKKEEPING.fullmatch(name) or (kind and name.lower() == "memberof"):
                 self._left_out[name] += 1
@@ -110,7 +111,7 @@ class Import:
         if lock and passwords:
             self._mistakes.add(lock)
         if self._has_policy and len(passwords) > 1:
-            self._mistakes.add(f"line {passwords[1][0]}: {record.dn}: passwordPolicy allows only one userPassword")
+            self._mistakes.add(f"line {passwords[1][0]}: {record.dn}: an entry can have only one userPassword")
         if self._has_policy and "pwdEndTime" in entry:
             entry["pwdEndTime"] = [min(entry["pwdEndTime"])]
         for line, password in passwords:

@@ -21,7 +21,7 @@ from directory import SOCKET, connect
 from judge import covers, is_handed_over
 from kit_host import CONFIG, Refused, bracketed, read, run, wait_for, write
 from kit_peers import peers
-from slapd_conf import POLICY, policy_entry, server_text
+from slapd_conf import POLICY, WRITER, policy_entry, server_text
 
 # Seconds for which a node counts as removed after it has said so. The removal may be cancelled.
 LEAVING_FOR = 900
@@ -57,9 +57,12 @@ def configure() -> None:
     policies = node.HOME / "policies"
     policies.mkdir(exist_ok=True)
     reader.write_entry()
-    if definition.get("passwordPolicy"):
-        write(policies / f"{POLICY}.ldif", policy_entry(definition["passwordPolicy"]))
-    write(node.CONF, server_text(definition, node.DATA, server_id=identity["id"], config=CONFIG, policies=policies, uid=os.getuid(), gid=os.getgid(), hashes=hashes, reader_folder=reader.FOLDER if read("reader.json") else None, is_frozen=is_frozen, tls_library=library))
+    write(policies / f"{POLICY}.ldif", policy_entry(definition.get("passwordPolicy", {})))
+    writer, writer_password = node.HOME / "writer", read("writer.json")
+    if writer_password:
+        writer.mkdir(exist_ok=True)
+        write(writer / f"{WRITER}.ldif", f"dn: {WRITER}\nobjectClass: simpleSecurityObject\nuserPassword: {tools.hashed(writer_password)}\n")
+    write(node.CONF, server_text(definition, node.DATA, server_id=identity["id"], config=CONFIG, policies=policies, uid=os.getuid(), gid=os.getgid(), hashes=hashes, reader_folder=reader.FOLDER if read("reader.json") else None, writer_folder=writer if writer_password else None, is_frozen=is_frozen, tls_library=library))
     # An index that is configured but not built hides entries from searches.
     built = node.DATA / "indexes.json"
     if json.loads(built.read_text()) != definition["indexes"]:

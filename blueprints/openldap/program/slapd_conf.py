@@ -10,6 +10,20 @@ from ldif_text import unfolded, value_of
 # The monitor database gives it a password without an entry in the users' data.
 REPLICATOR = "cn=replicator,cn=Monitor"
 
+# For Keycloak, where deleting a user must not delete the person's entry. It can't read passwords.
+WRITER = "cn=writer"
+WRITER_ACCESS = tuple(
+    f"access to {what} by dn.exact={WRITER} {rights} by * break"
+    for what, rights in (
+        ("filter=(objectClass=inetOrgPerson) attrs=userPassword", "=w"),
+        ("attrs=userPassword,pwdHistory", "none"),
+        ("attrs=children", "add"),
+        ("filter=(objectClass=inetOrgPerson) attrs=entry", "add"),
+        ("filter=(objectClass=inetOrgPerson) attrs=@inetOrgPerson,pwdStartTime", "write"),
+        ("*", "read"),
+    )
+)
+
 # Computed for each search. The overlay memberof stores its values, and doesn't work with replication.
 MEMBER_OF = (
     "overlay dynlist",
@@ -92,6 +106,11 @@ def quoted(text: object) -> str:
     return '"' + str(text).replace("\\", "\\\\").replace('"', '\\"') + '"'
 
 
+def has_policy(definition: dict[str, Any]) -> bool:
+    """Also without rules, so that disabled people are refused. A custom schema with its attributes prevents that."""
+    return bool(definition.get("passwordPolicy")) or not any(re.search(r"\.42\.2\.27\.8\.|'pwd", text) for text in definition["schemas"].values())
+
+
 def definition_lines(definition: dict[str, Any], folder: Path, database: tuple[str, ...] = ()) -> list[tuple[str, str]]:
     """Lines for the schema and the database, each with its place in the spec. `database`: lines before the access rules."""
     lines = [("", f"moduleload {name}") for name in ("back_mdb", "syncprov", "argon2", "pw-sha2")]
@@ -99,8 +118,7 @@ def definition_lines(definition: dict[str, Any], folder: Path, database: tuple[s
     if definition.get("memberOf"):
         lines.append(("memberOf", "moduleload dynlist"))
         standard.append("dyngroup")
-    # Also without a policy, unless a custom schema has its attributes: they come from servers that have one, and stay.
-    if definition.get("passwordPolicy") or not any(re.search(r"\.42\.2\.27\.8\.|'pwd", text) for text in definition["schemas"].values()):
+    if has_policy(definition):
         lines.append(("passwordPolicy", "moduleload ppolicy"))
         database += ("access to attrs=pwdHistory by * none",)
     lines += [(f"standardSchemas: {name}", f"include /etc/ldap/schema/{name}.schema") for name in dict.fromkeys(standard)]
@@ -118,7 +136,7 @@ def definition_lines(definition: dict[str, Any], folder: Path, database: tuple[s
     return lines + [(f"access[{index}]", f"access {' '.join(rule.splitlines())}") for index, rule in enumerate(definition["access"])]
 
 
-def server_text(definition: dict[str, Any], folder: Path, *, server_id: str, config: Path, policies: Path, uid: int, gid: int, hashes: tuple[str, str], reader_folder: Path | None, is_frozen: bool, tls_library: str) -> str:
+def server_text(definition: dict[str, Any], folder: Path, *, server_id: str, config: Path, policies: Path, uid: int, gid: int, hashes: tuple[str, str], reader_folder: Path | None, writer_folder: Path | None, is_frozen: bool, tls_library: str) -> str:
     """`hashes`: of the passwords of the administrator and the replicator."""
     suffix = definition["suffix"]
     admin = quoted(f"cn=admin,{suffix}")
@@ -130,10 +148,14 @@ def server_text(definition: dict[str, Any], folder: Path, *, server_id: str, con
         # slapd would also accept the password of an entry with the administrator's name.
         f"access to dn.exact={admin} attrs=userPassword by * none",
         f"access to dn.subtree={quoted(f'cn=shoal,{suffix}')} by * none",
+        *(WRITER_ACCESS if writer_folder else ()),
     )
     policy = ("overlay ppolicy", f"ppolicy_default {POLICY}", "database ldif", f"suffix {POLICY}", f"directory {quoted(policies)}", "access to * by * none")
-    # A database of its own gives it passwords without an entry in the users' data.
-    reader = ("database ldif", "suffix cn=reader", f"directory {quoted(reader_folder)}", "access to * by anonymous auth by * none", "readonly on")
+
+    def account(name: str, place: Path | None) -> tuple[str, ...]:
+        """A database of its own gives it passwords without an entry in the users' data."""
+        return ("database ldif", f"suffix {name}", f"directory {quoted(place)}", "access to * by anonymous auth by * none", "readonly on") if place else ()
+
     lines = [
         f"serverID {int(server_id, 16)}",
         "loglevel none",
@@ -151,8 +173,9 @@ def server_text(definition: dict[str, Any], folder: Path, *, server_id: str, con
         "overlay syncprov",
         "syncprov-checkpoint 100 1",
         *(MEMBER_OF if definition.get("memberOf") else ()),
-        *(policy if definition.get("passwordPolicy") else ()),
-        *(reader if reader_folder else ()),
+        *(policy if has_policy(definition) else ()),
+        *account("cn=reader", reader_folder),
+        *account(WRITER, writer_folder),
         "database frontend",
         "password-hash {ARGON2}",
         # Only on the local socket: the administrator's password must not give control of the process.

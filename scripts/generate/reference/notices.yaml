@@ -443,6 +443,14 @@ Certificates and keys:
       A node still runs a replicated service without [its own certificate](docs/reference/certificates.md#replicated-services),
       usually because it missed the upgrade. The other nodes don't require one yet, so that it can rejoin them.
     remedy: Start the node and run `shoal upgrade`, or take it out of the service's `nodes`.
+  signing-key-held:
+    shows: ["The scheduled rotation of signing key … is held back"]
+    means: >-
+      The rotation would break [SAML applications](docs/guides/keycloak-saml.md#rotate-the-certificate) that have a copy of
+      the certificate, or Keycloak can't list them. The present key keeps signing.
+    remedy: >-
+      Run `shoal key rotate NAME`, and give them the new certificate. Or mark those that read the metadata. If Keycloak has no
+      report `fixed-certificates`, apply the spec to update its blueprint.
   signing-key-unconfirmed:
     shows: ["The rotation of signing key … waits for", "Signing key … isn't confirmed by"]
     means: >-

@@ -8,6 +8,7 @@ import base64
 import copy
 import http.client
 import json
+import random
 import re
 import socketserver
 import sys
@@ -23,8 +24,10 @@ url, version, secret = urlsplit(sys.argv[1]), *sys.argv[2:4]
 home = tempfile.TemporaryDirectory()
 host.HOME, host.AUTHORITY = Path(home.name), None
 
+import compare  # noqa: E402
 import provide  # noqa: E402
 import realms  # noqa: E402
+import safeguards  # noqa: E402
 from admin import Admin, Connection  # noqa: E402
 from judge import Refused  # noqa: E402
 
@@ -32,7 +35,7 @@ from judge import Refused  # noqa: E402
 Connection.connect = http.client.HTTPConnection.connect
 
 SETTINGS = {"address": url.hostname, "options": {"https-port": url.port}, "version": version}
-SETTINGS["moreOptions"] = {}
+SETTINGS |= {"moreOptions": {}, "node": "a"}
 api = Admin(SETTINGS, secret)
 
 
@@ -85,6 +88,54 @@ MORE = {
 }
 
 
+OTHER_REALM = {
+    "displayName": "Other",
+    "displayNameHtml": "<b>Other</b>",
+    "sslRequired": "none",
+    "passwordPolicy": "length(20)",
+    "defaultSignatureAlgorithm": "PS256",
+    "loginTheme": "keycloak",
+    "supportedLocales": ["de", "fr"],
+    "defaultLocale": "de",
+    "eventsListeners": ["email"],
+    "enabledEventTypes": ["LOGIN"],
+    "otpPolicyAlgorithm": "HmacSHA256",
+    "webAuthnPolicyRpId": "id.example",
+    "webAuthnPolicySignatureAlgorithms": ["ES384"],
+    "browserFlow": "direct grant",
+    "browserSecurityHeaders": {"xFrameOptions": "DENY"},
+    "smtpServer": {"host": "mail.example", "from": "id@example.com", "auth": True, "user": "a", "password": "b"},
+    "attributes": {"team": "a", "a/b": "c", "adminEventsExpiration": "60"},
+}
+OTHER_CLIENT = {
+    "name": "Other",
+    "rootUrl": "https://app.example",
+    "redirectUris": ["https://app.example/*"],
+    "webOrigins": ["https://app.example"],
+    "attributes": {"pkce.code.challenge.method": "S256"},
+    "protocolMappers": [mapper("m", "a")],
+}
+# These exclude another switch, or need a feature of the server.
+FIXED = ("duplicateEmailsAllowed", "verifiableCredentialsEnabled", "scimApiEnabled")
+# Keycloak makes or deletes things for these, such as a client's secret.
+CREATING = ("adminPermissionsEnabled", "organizationsEnabled", "publicClient", "bearerOnly", "serviceAccountsEnabled")
+
+
+def other_values(live, choose):
+    step = choose.randint(2, 9)
+    numbers = {key: value for key, value in live.items() if isinstance(value, int)}
+    return {
+        key: not value if isinstance(value, bool) else value + step
+        for key, value in numbers.items()
+        if key not in FIXED + CREATING
+    }
+
+
+def without_empty(values):
+    """Keycloak can only empty a text, not remove it."""
+    return {key: value for key, value in values.items() if value not in ("", [])}
+
+
 def joined(first, second):
     if isinstance(first, dict):
         return second | first | {key: joined(first[key], second[key]) for key in first if key in second}
@@ -95,10 +146,10 @@ def flat(value, place=""):
     """Each value by its place, without what Keycloak makes up anew for each realm."""
     if isinstance(value, list) and value and isinstance(value[0], dict):
         names = ("clientId", "alias", "username", "name", "subType")
-        value = {" ".join(one[key] for key in names if key in one): one for one in value}
+        value = {" ".join(one[key] for key in names if one.get(key)): one for one in value}
     if not isinstance(value, dict):
         return {place: sorted(value) if isinstance(value, list) else value}
-    made_up = r"(id|_id|containerId|parentId|internalId|createdTimestamp|.*creation\.time|shoal\..*|saml\..*)"
+    made_up = r"(id|_id|containerId|parentId|internalId|createdTimestamp|.*creation\.time|shoal\..*|saml[._].*)"
     # The creation of a realm adds this to its clients, with the value that also applies without it.
     made_up += "|post.logout.redirect.uris"
     parts = [flat(one, f"{place}/{key}") for key, one in value.items() if not re.fullmatch(made_up, str(key))]
@@ -167,7 +218,7 @@ class Realms(unittest.TestCase):
         api.call("POST", "", definition | {"realm": other, "enabled": True})
         api.log_in()
         # As the admin console saves it, which writes down some defaults.
-        api.call("PUT", f"/{other}", api.call("GET", f"/{other}"))
+        realms.protect(api, other, {}, False)
         for client in api.all(f"/{other}/clients"):
             if client.get("description") == "new":
                 api.call("PUT", f"/{other}/clients/{client['id']}", client)
@@ -204,7 +255,7 @@ class Realms(unittest.TestCase):
         self.apply({"groups": [{"name": "first"}, {"name": "second"}]})
         self.assertEqual([group["name"] for group in self.live("/groups")], ["first", "second"])
 
-    def test_each_kind_is_added_and_stays_when_removed(self):
+    def test_each_kind_is_added_and_returns_as_it_was(self):
         self.apply(FIRST)
         whole = copy.deepcopy(joined(FIRST, MORE))
         roles = {"realmRoles": ["reader"], "clientRoles": {"web": ["editor"]}, "attributes": {"a": ["b"]}}
@@ -216,7 +267,8 @@ class Realms(unittest.TestCase):
         before = contents(self.name)
         for definition in (FIRST, {}, whole):
             self.apply(definition)
-            self.assert_same(contents(self.name), before)
+            self.assertEqual(len(self.live("/users")), 3)
+        self.assert_same(*({key: one for key, one in part.items() if "/attributes/" not in key} for part in (contents(self.name), before)))
 
     def test_settings_and_clients_change_and_other_kinds_stay(self):
         whole = joined(FIRST, MORE)
@@ -237,6 +289,90 @@ class Realms(unittest.TestCase):
         changed["clients"][0]["protocolMappers"] = []
         self.apply(changed)
 
+    def client(self, name):
+        return self.live(f"/clients?clientId={name}")[0]
+
+    def test_each_kind_of_setting_is_taken_back(self):
+        """Random values for random parts of all that a realm and two clients have."""
+        plain = {"clients": [{"clientId": "app", "secret": "one"}, {"clientId": "sp", "protocol": "saml"}]}
+        self.apply(plain)
+        for client in plain["clients"]:
+            # As the admin console saves it.
+            api.call("PUT", f"/{self.name}/clients/{self.client(client['clientId'])['id']}", {})
+        before, choose = without_empty(contents(self.name)), random.Random(106)
+        realm = other_values(self.live(), choose) | OTHER_REALM
+        app = other_values(self.client("app"), choose) | OTHER_CLIENT
+        self.assertGreater(len(realm), 70)
+        for share in (1, 0.5, 0.5, 0.2):
+            own, more = ({key: part[key] for key in part if choose.random() < share} for part in (realm, app))
+            attributes = {"saml.authnstatement": "false", "saml.assertion.signature": "true"}
+            clients = [plain["clients"][0] | more, plain["clients"][1] | {"attributes": attributes}]
+            self.apply(own | {"clients": clients})
+            self.assertNotEqual(without_empty(contents(self.name)), before)
+            self.apply(plain)
+            self.assert_same(without_empty(contents(self.name)), before)
+            found = [self.client("sp")["attributes"].get(key) for key in attributes]
+            self.assertEqual(found, ["true", None])
+
+    def test_a_removed_client_is_disabled_until_it_returns(self):
+        self.apply(FIRST)
+        api.call("POST", f"/{self.name}/clients", {"clientId": "theirs", "description": "by hand"})
+        theirs = {"clientId": "theirs", "description": "from the spec"}
+        self.apply(joined(FIRST, {"clients": [theirs]}), overwrite=True)
+        self.apply({})
+        self.assertFalse(self.client("app")["enabled"])
+        self.assertEqual([self.client("theirs")[key] for key in ("enabled", "description")], [True, "by hand"])
+        self.assertEqual([user["username"] for user in self.live("/users")], ["ann"])
+        self.apply(FIRST)
+        self.assertEqual([self.client("app")[key] for key in ("enabled", "secret")], [True, "one"])
+
+    def test_a_realm_that_leaves_the_spec_keeps_only_its_users(self):
+        self.apply(FIRST | {"registrationAllowed": True})
+        provide.provide(SETTINGS, self.wanted({}) | {"realms": {}})
+        self.assertEqual([self.live()[key] for key in ("enabled", "registrationAllowed")], [True, False])
+        self.assertEqual((self.client("app")["enabled"], len(self.live("/users"))), (False, 1))
+
+    def test_what_people_made_or_changed_stays(self):
+        self.apply(FIRST)
+        api.call("PUT", f"/{self.name}", self.live() | {"displayName": "Hand", "rememberMe": True})
+        path = f"/{self.name}/clients/{self.client('app')['id']}/protocol-mappers/models"
+        api.call("POST", path, mapper("theirs", "t"))
+        self.apply({"rememberMe": True, "clients": [{"clientId": "app", "protocolMappers": [mapper("n", "b")]}]})
+        self.assertEqual(sorted(one["name"] for one in api.call("GET", path)), ["n", "theirs"])
+        self.apply({"clients": [{"clientId": "app"}]})
+        self.assertEqual([one["name"] for one in api.call("GET", path)], ["theirs"])
+        self.assertEqual([self.live()[key] for key in ("displayName", "rememberMe")], ["Hand", True])
+
+    def test_a_change_that_fails_halfway_is_taken_back(self):
+        self.apply(FIRST)
+        broken = {"registrationAllowed": True, "clients": [FIRST["clients"][0] | {"baseUrl": "javascript:x"}]}
+        with self.assertRaisesRegex(Refused, "can't set client app baseUrl"):
+            self.apply(FIRST | broken)
+        self.assertTrue(self.live()["registrationAllowed"])
+        self.apply(FIRST)
+        self.assertFalse(self.live()["registrationAllowed"])
+
+    def test_a_record_of_the_last_release_disables_only_clients_that_leave_the_spec_later(self):
+        self.apply({"clients": [{"clientId": "left"}, {"clientId": "app"}]})
+        record = json.loads(self.live()["attributes"][realms.RECORD])
+        old = {name: {key: one[key] for key in ("spec", "live")} for name, one in record["objects"].items()}
+        realms.set_attribute(api, self.name, realms.RECORD, record | {"objects": old})
+        self.apply({"clients": [{"clientId": "app"}]})
+        self.apply({})
+        self.assertEqual([self.client(name)["enabled"] for name in ("left", "app")], [True, False])
+
+    def test_every_realm_resists_guessing_and_records_events(self):
+        api.call("DELETE", "/by-hand", allowed=404)
+        api.call("POST", "", {"realm": "by-hand", "enabled": True})
+        self.apply({"bruteForceProtected": False})
+        for name in ("master", "by-hand"):
+            live = api.call("GET", f"/{name}")
+            found = {key: compare.at(live, tuple(key.split("/"))) for key in safeguards.REALM}
+            self.assertEqual(found, safeguards.REALM)
+        self.assertEqual([self.live()[key] for key in ("bruteForceProtected", "eventsEnabled")], [False, True])
+        self.apply({})
+        self.assertTrue(self.live()["bruteForceProtected"])
+
     def test_what_people_deleted_does_not_return(self):
         self.apply(FIRST)
         api.call("DELETE", f"/{self.name}/users/{self.live('/users')[0]['id']}")
@@ -254,12 +390,10 @@ class Realms(unittest.TestCase):
 
     def test_each_number_and_switch_changes_and_outlasts_a_record(self):
         self.apply({})
-        # One excludes another switch, and two need a feature of the server.
-        fixed = ("duplicateEmailsAllowed", "verifiableCredentialsEnabled", "scimApiEnabled")
         changed = {
             key: not value if isinstance(value, bool) else value + 2
             for key, value in self.live().items()
-            if isinstance(value, int) and key not in fixed
+            if isinstance(value, int) and key not in FIXED
         }
         self.assertGreater(len(changed), 50)
         self.apply(changed)

@@ -154,6 +154,7 @@ export type NoticeCode =
   | 'service-stopped'
   | 'service-warning'
   | 'settings-unusable'
+  | 'signing-key-held'
   | 'signing-key-unconfirmed'
   | 'spec-misread'
   | 'sso-failing'

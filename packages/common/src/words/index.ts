@@ -24,6 +24,7 @@ export * from './drained-words.js';
 export * from './drill-words.js';
 export * from './escape-invisible.js';
 export * from './failure-reason.js';
+export * from './fixed-certificates.js';
 export * from './history-words.js';
 export * from './intended-words.js';
 export * from './latency-text.js';

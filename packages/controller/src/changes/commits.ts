@@ -41,6 +41,9 @@ import type { OpenedAttachments } from './attachments.js';
 import type { Creations } from './creations.js';
 import { removedDatabaseWarnings } from './databases/removed-databases.js';
 import { settingsWarnings } from './edits/settings-warnings.js';
+import { identityServers } from './identity/identity-servers.js';
+import { needsDowntime, versionWarnings, withDowntime } from './identity/keycloak-versions.js';
+import { realmWarnings } from './identity/realm-removals.js';
 import type { LossDetector } from './loss-detector.js';
 import type { Scopes } from './scopes/scopes.js';
 import type { SpecText } from './spec-checker.js';
@@ -180,12 +183,15 @@ export class Commits {
       this.#plainLinks.check(change, this.#deps.nodes, now());
     }
     const removed = removedDatabaseWarnings(running, content);
+    const servers = identityServers(running, content, owned);
     const warnings = [
       ...creation.warnings,
       ...places.warnings,
       ...ownership.warnings,
       ...losses,
       ...removed,
+      ...versionWarnings(servers, now()),
+      ...realmWarnings(servers),
       ...settingsWarnings(spec, owned),
       ...networkWarnings(decided, running, this.#deps.nodes, input.subset?.services),
     ];
@@ -210,11 +216,11 @@ export class Commits {
       },
       outcome: 'ok',
     });
-    const settings = policyOf(
-      input.policy ?? { ...rolloutSettings(spec, owned), ...(strategy && { strategy }) },
-    );
+    const settings = input.policy ?? { ...rolloutSettings(spec, owned), ...(strategy && { strategy }) };
     const policy = {
-      ...settings,
+      ...(needsDowntime(servers)
+        ? { ...policyOf(withDowntime(settings)), isAccepted: true as const }
+        : policyOf(settings)),
       ...(accept && { accept }),
       ...(isUndo && { isUndo, watchMs: 0 }),
       ...(isUrgent && { isUrgent }),

@@ -60,6 +60,9 @@ import { backupProxyWarnings } from './databases/proxy-warnings.js';
 import { removedDatabaseWarnings } from './databases/removed-databases.js';
 import type { EditRequest, ServiceEdits } from './edits/service-edits.js';
 import { settingsWarnings } from './edits/settings-warnings.js';
+import { identityServers } from './identity/identity-servers.js';
+import { needsDowntime, versionWarnings, withDowntime } from './identity/keycloak-versions.js';
+import { realmWarnings } from './identity/realm-removals.js';
 import { unknownDigest } from './images/image-pins.js';
 import type { LossDetector } from './loss-detector.js';
 import { knownRefusal, planNode } from './plan-node.js';
@@ -181,8 +184,9 @@ export class SpecPlanner {
     const changed = new Set(planned.flatMap(({ services }) => services));
     const rehearsals = await this.#deps.watcher.rehearsals(from, content, changed);
     const [replaced, services] = withPoolOrder(running, content);
+    const [servers, settings] = [identityServers(running, content, owned), rolloutSettings(spec, owned)];
     const rollout = planRollout(
-      { ...content.spec, services, rollout: rolloutSettings(spec, owned) },
+      { ...content.spec, services, rollout: needsDowntime(servers) ? withDowntime(settings) : settings },
       next.map(({ place, next: { hash, manifest }, runningHash }, index) => {
         const measured = nodes.measured(place.name);
         const changed = planned[index]?.services ?? [];
@@ -257,6 +261,8 @@ export class SpecPlanner {
         ...forSecrets.warnings,
         ...settingsWarnings(spec, owned),
         ...removedDatabaseWarnings(running, content),
+        ...versionWarnings(servers, Date.now()),
+        ...realmWarnings(servers),
         ...idleRestoreWarnings(running, content, () => nodes.views()),
         ...backupProxyWarnings(content, proxied, changed),
         ...unknownServiceWarnings(spec, blueprints),

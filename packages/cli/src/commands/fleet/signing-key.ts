@@ -1,3 +1,4 @@
+import { fixedCertificatesText } from '@shoal/common';
 import type { Command } from 'commander';
 import { action, type CommandContext } from '../../terminal/context.js';
 import { waitingTime } from '../../terminal/output/arguments.js';
@@ -24,6 +25,7 @@ async function rotate(context: CommandContext, name: string, flags: RotateFlags)
       if (flags.yes !== true) await confirm('Replace all keys now?');
     }
     const begun = await client.call('key.rotate', { name, now });
+    if (begun.fixedCertificates) context.note(`${fixedCertificatesText(begun.fixedCertificates)}.`);
     const view = flags.wait ? await followRotation(context, client, begun, flags.timeout) : begun;
     context.show(
       view,

@@ -1,4 +1,5 @@
 import {
+  fixedCertificatesText,
   formatDuration,
   type KeyHolderView,
   type KeySetView,
@@ -39,6 +40,8 @@ export function nextStepText(view: KeySetView): string {
         ? { at: updatedAt + waitMs, text: `${what} when ${expiring} have expired` }
         : { at: dueAt, text: `${what} at ${localTime(dueAt)}` };
     });
+  if (view.fixedCertificates && rotatesAt !== null && rotatesAt <= Date.now())
+    return 'held back for SAML applications, until a rotation by command';
   if (rotatesAt !== null)
     steps.push({ at: rotatesAt, text: `a new key is published at ${localTime(rotatesAt)}` });
   return steps.sort((a, b) => a.at - b.at)[0]?.text ?? 'none';
@@ -112,6 +115,7 @@ export function keySetText(view: KeySetView, paint: Palette): string {
   ];
   return [
     `${paint.bold(name)}\n${fields.map(([label, value]) => `  ${label.padEnd(14)}  ${value}\n`).join('')}`,
+    ...(view.fixedCertificates ? [`${fixedCertificatesText(view.fixedCertificates)}.\n`] : []),
     holders.length > 0 ? holderTable(view, paint) : 'No service uses it.\n',
     keyTable([...keys.toReversed(), ...history]),
   ].join('\n');

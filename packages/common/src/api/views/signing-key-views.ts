@@ -58,4 +58,15 @@ export interface KeySetView {
   readonly jwks: string;
   /** The same for the keys in `history`, except revoked ones: to check old signatures. */
   readonly oldJwks: string;
+  /** Present after a rotation by command, and while they hold back a scheduled one. */
+  readonly fixedCertificates?: FixedCertificatesView;
+}
+
+/** The SAML applications that have a copy of a set's certificate. */
+export interface FixedCertificatesView {
+  readonly applications: readonly string[];
+  /** Where the certificates are published. */
+  readonly metadataUrls: readonly string[];
+  /** Why there may be more; empty: there are none. */
+  readonly unknown: string;
 }

@@ -1,6 +1,7 @@
 import { withAdminNetworks } from '../balancers/admin-networks.js';
 import type { BlueprintSet } from '../blueprint/blueprint-set.js';
 import type { ParamValue, Spec } from '../spec/spec.js';
+import { withDirectoryWriters } from './directory-writers.js';
 import { withLogins } from './logins.js';
 import { withOffSite } from './off-site.js';
 import { withOriginalSources } from './renamed-services.js';
@@ -13,5 +14,6 @@ import { withSharedData } from './shared-data.js';
  */
 export function withImplied(spec: Spec, blueprints: BlueprintSet, storageKey?: ParamValue): Spec {
   const linked = withSharedData(withLogins(withOriginalSources(spec), blueprints), blueprints);
-  return withOffSite(withAdminNetworks(linked, blueprints), blueprints, storageKey);
+  const identity = withDirectoryWriters(withAdminNetworks(linked, blueprints), blueprints);
+  return withOffSite(identity, blueprints, storageKey);
 }

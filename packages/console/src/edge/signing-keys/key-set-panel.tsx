@@ -1,4 +1,5 @@
 import type { KeyHolderView, KeySetView, TokenKeyView } from '@shoal/common';
+import { fixedCertificatesText } from '@shoal/common/words';
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import { call } from '../../data/api/operations.js';
@@ -66,6 +67,7 @@ export function KeySetPanel({ set, mayChange, onChange }: KeySetProps & { mayCha
           ['Used by', services === '' ? 'no service' : `${services}; ${confirmed}`],
         ]}
       />
+      {set.fixedCertificates && <p role="status">{fixedCertificatesText(set.fixedCertificates)}.</p>}
       <div class="actions">
         {mayChange && <Rotate set={set} onChange={onChange} />}
         {mayChange && <ChangeInterval set={set} />}

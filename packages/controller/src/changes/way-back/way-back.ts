@@ -11,6 +11,8 @@ import type { SecretHistory } from '../../records/vault/secret-history.js';
 import type { Vault } from '../../records/vault/vault.js';
 import type { ServiceEdits } from '../edits/service-edits.js';
 import { withExtenders } from '../edits/subset.js';
+import { identityServers } from '../identity/identity-servers.js';
+import { downgradeLosses } from '../identity/keycloak-versions.js';
 import { noContent } from '../scopes/spec-effect.js';
 import { passedMigrations, releaseIn } from './passed-migrations.js';
 import { type Downgrade, type DowngradeDeps, downgradeLoss, downgradesIn } from './unfinished-migrations.js';
@@ -66,6 +68,7 @@ export class WayBack {
     const text = (name: string) => `It brings back a value of the secret ${name} that has been replaced.`;
     return [
       ...migrations,
+      ...downgradeLosses(identityServers(await this.#wanted(), target, services)),
       ...firstOfEach(more, ({ text }) => text),
       ...secrets.map((name): Loss => ({ kind: 'old-secret', text: text(name) })),
     ];

@@ -3,7 +3,7 @@ import { outsideScope } from '../../base/callers/outside-scope.js';
 import { feature } from '../../records/feature/feature.js';
 import type { Rows } from '../../records/feature/rows.js';
 import { NodeNeeds, type NodeNeedsDeps } from '../certificate-delivery/node-needs.js';
-import { alertCodes, signingKeyProblems } from './problems.js';
+import { alertCodes, heldRotations, signingKeyProblems } from './problems.js';
 import { SigningKeys, type SigningKeysDeps } from './signing-keys.js';
 
 export interface OperationDeps {
@@ -54,12 +54,15 @@ export const signingKeys = feature({
     return {
       parts: { signingKeys },
       running: signingKeys,
-      conditions: () => signingKeyProblems(signingKeys.list(), deps.now()),
+      conditions() {
+        const [sets, now] = [signingKeys.list(), deps.now()];
+        return [...signingKeyProblems(sets, now), ...heldRotations(sets, now)];
+      },
     };
   },
   // Everyone may see public keys, as in the spec. Of their users, a caller only sees those in its scope.
   scoped({ signingKeys }, reach) {
-    const show = (view: KeySetView): KeySetView => {
+    const show = ({ fixedCertificates: _, ...view }: KeySetView): KeySetView => {
       const holders = view.holders.filter(({ node, service }) => reach.has(node, service));
       const waitsFor = view.waitsFor.filter((name) => holders.some(({ node }) => node === name));
       return { ...view, holders, waitsFor };

@@ -1,7 +1,7 @@
-import { type KeyHolderView, type KeySetView, listed, plainText } from '@shoal/common';
+import { fixedCertificatesText, type KeyHolderView, type KeySetView, listed, plainText } from '@shoal/common';
 import type { Condition } from '../../records/feature/condition.js';
 
-export const alertCodes = { 'signing-key-unconfirmed': 'warning' } as const;
+export const alertCodes = { 'signing-key-unconfirmed': 'warning', 'signing-key-held': 'warning' } as const;
 
 /** How long a connected node may take for a new version, in ms. Restarts take turns. */
 const lateAfterMs = 120_000;
@@ -33,6 +33,16 @@ export function signingKeyProblems(
         usedBy: troubled.map(({ node, service }) => ({ service, nodes: [node] })),
       },
     ];
+  });
+}
+
+/** Sets that are due, and whose rotation would break SAML applications. A short outage of their server isn't reported. */
+export function heldRotations(sets: readonly KeySetView[], now: number): Condition<'signing-key-held'>[] {
+  return sets.flatMap(({ name, rotatesAt, fixedCertificates: fixed }) => {
+    if (fixed === undefined || rotatesAt === null) return [];
+    if (now < rotatesAt + (fixed.applications.length > 0 ? 0 : 3_600_000)) return [];
+    const text = `The scheduled rotation of signing key ${name} is held back. ${fixedCertificatesText(fixed)}. To rotate it: shoal key rotate ${name}`;
+    return [{ code: 'signing-key-held', subject: { kind: 'signing-key', name }, text, nodes: [] }];
   });
 }
 

@@ -27,12 +27,13 @@ import type { NodeNeeds } from '../certificate-delivery/node-needs.js';
 import { gatherTime } from '../nodes/gather-time.js';
 import type { Nodes } from '../nodes/nodes.js';
 import { type KeyEvent, keyEvents } from './events.js';
+import { FixedCertificates } from './fixed-certificates.js';
 import { holdersOn } from './holders.js';
 import { keySetView } from './view.js';
 
 export interface SigningKeysDeps {
   readonly keySetStore: KeySetStore;
-  readonly nodes: Pick<Nodes, 'places' | 'measured' | 'connection' | 'onChange'>;
+  readonly nodes: Pick<Nodes, 'places' | 'measured' | 'connection' | 'onChange' | 'ask'>;
   readonly needs: Pick<NodeNeeds, 'servicesWithKeySet'>;
   /** The active revision, then a newer one that wasn't rolled back. */
   readonly revisionsInUse: () => Promise<readonly RevisionContent[]>;
@@ -53,6 +54,7 @@ const longestMs = 5000;
 /** Rotates the signing keys, by their schedules and on request. It only exists while the controller leads. */
 export class SigningKeys {
   readonly #deps: SigningKeysDeps;
+  readonly #fixed: FixedCertificates;
   #unsubscribe: (() => void) | undefined;
   #timer: NodeJS.Timeout | undefined;
   /** By `performance.now()`. */
@@ -61,6 +63,7 @@ export class SigningKeys {
 
   constructor(deps: SigningKeysDeps) {
     this.#deps = deps;
+    this.#fixed = new FixedCertificates(deps);
   }
 
   async start(): Promise<void> {
@@ -89,13 +92,17 @@ export class SigningKeys {
   /** @throws ShoalError `not_found` */
   get(name: string): KeySetView {
     const set = this.#deps.keySetStore.require(name);
-    return keySetView(set, this.#holders(set), this.#deps.now());
+    const fixedCertificates = this.#fixed.known(name);
+    return {
+      ...keySetView(set, this.#holders(set), this.#deps.now()),
+      ...(fixedCertificates && { fixedCertificates }),
+    };
   }
 
   /** @throws ShoalError `not_found`, `resource_exhausted`, `failed_precondition` without secrets.key */
-  rotate({ name, now: isAtOnce }: OperationInput<'key.rotate'>, actor: Actor): Promise<KeySetView> {
+  async rotate({ name, now: isAtOnce }: OperationInput<'key.rotate'>, actor: Actor): Promise<KeySetView> {
     const { keySetStore, queue } = this.#deps;
-    return queue.run(async () => {
+    await queue.run(async () => {
       await this.#followSpec(keySetStore.require(name));
       const set = keySetStore.require(name);
       if (isAtOnce === true) await this.#addKey(set, replaceAll, actor.name);
@@ -109,8 +116,9 @@ export class SigningKeys {
           },
         );
       }
-      return this.get(name);
     });
+    await this.#fixed.ask(name, this.#holders(keySetStore.require(name)));
+    return this.get(name);
   }
 
   /** @throws ShoalError `not_found`, `failed_precondition` */
@@ -164,7 +172,9 @@ export class SigningKeys {
       set.keys.length === 1 ? set : advance(set, this.#holders(set), now()),
     );
     const set = keySetStore.require(name);
-    if ((rotatesAt(set) ?? Number.POSITIVE_INFINITY) <= now()) await this.#addKey(set, publish, 'controller');
+    if ((rotatesAt(set) ?? Number.POSITIVE_INFINITY) > now()) return;
+    if (await this.#fixed.areAbsent(name, this.#holders(set), () => this.#lookIn(0)))
+      await this.#addKey(set, publish, 'controller');
   }
 
   /** A set that is no longer declared loses its schedule. */

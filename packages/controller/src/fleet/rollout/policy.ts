@@ -28,7 +28,7 @@ export interface Policy {
   readonly accept?: readonly string[];
   /** The watch is restoring a revision, so there is no gate. */
   readonly isUndo?: true;
-  /** An operator has accepted a refused version, so only health is checked. */
+  /** Only health is checked: an operator has accepted a refused version, or the change needs downtime. */
   readonly isAccepted?: true;
   /** An operator has accepted that its migration breaks the release before. */
   readonly breaksOldRelease?: true;
