@@ -1,5 +1,5 @@
-// The Keycloak that tests log in to: `node scripts/programs/keycloak.mjs [--install]`. Prints JSON: `home` is the newer version,
-// unpacked, `mirror` a Maven repository with the archives of two versions, and `checksums` their SHA-256. The first run
+// The Keycloak that tests log in to: `node scripts/programs/keycloak.mjs [--install]`. Prints JSON: `home` is the newest version,
+// unpacked, `mirror` a Maven repository with the archives of three versions, and `checksums` their SHA-256. The first run
 // downloads them with Maven into the lab's cache. With --install, Java and Maven are installed from Debian if needed.
 import { execFileSync, spawnSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
@@ -9,6 +9,7 @@ import { parseArgs } from 'node:util';
 import { installPackages } from './debian-packages.mjs';
 
 const checksums = {
+  '26.6.4': '386b566bbea05527226e275c43e5cf6f218896ad2441ac4be5c39f1226772e8f',
   '26.7.0': 'f771df0aa1e4820f57d56f7d6d015beb6415487b43f8de7e5a6d48f8a7fe118a',
   '26.7.3': '77657f30b7e90d70f727712ce1c967f430fd6a5e9f458d32d8c6df0635345f47',
 };

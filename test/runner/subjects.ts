@@ -580,9 +580,9 @@ export const subjects: readonly Subject[] = [
   subject(
     [
       blueprints('keycloak/ jwks/'),
-      controller('records/signing-keys/ fleet/key-rotation/'),
+      controller('records/signing-keys/ fleet/key-rotation/ changes/identity/'),
       ['examples/identity-cluster/'],
-      ['test/lab/cluster/keycloak-realms.py'],
+      ['test/lab/cluster/keycloak-realms.py', 'test/lab/subjects/identity/applications.py'],
     ],
     [
       lab('identity/alone/ identity/keycloak-realms. apps/apps-actions.'),

@@ -268,7 +268,10 @@ class Realms(unittest.TestCase):
         for definition in (FIRST, {}, whole):
             self.apply(definition)
             self.assertEqual(len(self.live("/users")), 3)
-        self.assert_same(*({key: one for key, one in part.items() if "/attributes/" not in key} for part in (contents(self.name), before)))
+        # Keycloak writes down some defaults when it first saves a client.
+        saved = re.compile("/clients/.*/attributes/|job/defaultClientScopes")
+        states = (contents(self.name), before)
+        self.assert_same(*({key: one[key] for key in one if not saved.search(key)} for one in states))
 
     def test_settings_and_clients_change_and_other_kinds_stay(self):
         whole = joined(FIRST, MORE)

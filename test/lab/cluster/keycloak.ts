@@ -28,10 +28,10 @@ export interface Keycloak {
 export interface KeycloakFiles {
   /** 26.7.3, unpacked. */
   readonly home: string;
-  /** A Maven repository with 26.7.0 and 26.7.3. */
+  /** A Maven repository with 26.6.4, 26.7.0 and 26.7.3. */
   readonly mirror: string;
   /** The SHA-256 of their archives. */
-  readonly checksums: Readonly<Record<'26.7.0' | '26.7.3', string>>;
+  readonly checksums: Readonly<Record<'26.6.4' | '26.7.0' | '26.7.3', string>>;
 }
 
 /** The first call downloads them. */

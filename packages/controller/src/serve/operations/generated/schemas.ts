@@ -3975,6 +3975,10 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
         type: 'string',
         description: 'The same for the keys in `history`, except revoked ones: to check old signatures.',
       },
+      fixedCertificates: {
+        $ref: '#/components/schemas/FixedCertificates',
+        description: 'Present after a rotation by command, and while they hold back a scheduled one.',
+      },
     },
     required: [
       'name',
@@ -4082,6 +4086,21 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
       problem: { type: 'string', description: 'For people; empty: none.' },
     },
     required: ['node', 'service', 'state', 'current', 'serves', 'isFetched', 'problem'],
+    additionalProperties: false,
+  },
+  FixedCertificates: {
+    description: "The SAML applications that have a copy of a set's certificate.",
+    type: 'object',
+    properties: {
+      applications: { type: 'array', items: { type: 'string' } },
+      metadataUrls: {
+        type: 'array',
+        items: { type: 'string' },
+        description: 'Where the certificates are published.',
+      },
+      unknown: { type: 'string', description: 'Why there may be more; empty: there are none.' },
+    },
+    required: ['applications', 'metadataUrls', 'unknown'],
     additionalProperties: false,
   },
   NewApiToken: {
