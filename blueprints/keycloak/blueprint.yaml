@@ -637,6 +637,11 @@ actions:
     command: ["{{ command }}", first-password]
     role: admin
     revealsSecrets: true
+  - name: new-admin
+    description: Create another administrator, and show its password
+    command: ["{{ command }}", new-admin]
+    role: admin
+    revealsSecrets: true
   - name: reset
     description: Set the realms back to the values in the spec
     command: ["{{ command }}", reset]

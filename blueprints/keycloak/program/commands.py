@@ -1,6 +1,7 @@
 """What operators and the blueprint's steps ask for."""
 
 import json
+import secrets
 import sys
 import time
 from pathlib import Path
@@ -92,6 +93,15 @@ def status(as_json: bool) -> int:
 def fixed_certificates() -> None:
     settings, wanted, api = connected()
     print(json.dumps(list(saml.holders(api, wanted["keys"], settings["options"]["hostname"]))))
+
+
+def new_admin() -> None:
+    api = admin.with_access(host.read("settings.json"), host.read("wanted.json")["secret"])
+    name, password = f"admin-{secrets.token_hex(3)}", secrets.token_urlsafe() + "aA1!"
+    user = {"username": name, "enabled": True, "realmRoles": ["admin"], "credentials": [{"type": "password", "value": password}]}
+    # An import makes a local user, also if master has a directory. The console reminds people to replace a temporary one.
+    api.call("POST", "/master/partialImport", {"users": [user | {"attributes": {"is_temporary_admin": ["true"]}}]})
+    print(f"user: {name}\npassword: {password}")
 
 
 def reset() -> None:

@@ -60,6 +60,7 @@ def parser() -> ArgumentParser:
     status = command("status", "Show the nodes, and how the realms differ from the spec", lambda given: commands.status(given.json))
     status.add_argument("--json", action="store_true", help="print JSON")
     command("first-password", "Show the first password of the user admin", lambda _: print(host.read("wanted.json")["adminPassword"]))
+    command("new-admin", "Create another administrator, and show its password", lambda _: commands.new_admin())
     reset = command("reset", "Set the realms back to the values in the spec", lambda _: commands.reset())
     reset.add_argument("--yes", action="store_true", required=True, help="confirm that changes by hand are overwritten")
     command("migrate", "Migrate a restored database to this version of Keycloak, with downtime", lambda _: migration.run(settings()))

@@ -86,6 +86,7 @@
     disabled users keep their sessions: Allow the directory's reader to search `pwdEndTime` and `pwdAccountLockedTime`, in the directory's parameter `access`.
     the groups … have the same name: Keycloak merges these LDAP groups into one. Rename one, or set `directory.groupsBase`.
     its directory can't be checked for disabled users and groups: A search in the directory failed. Fix the quoted error.
+    its directory may still accept people who were disabled in Keycloak: A write to the directory failed. Fix the quoted error. The node retries.
     the realms can't be compared: Keycloak's admin API returned an error, so changes by hand go unnoticed. Read Keycloak's log.
 
 - title: openldap

@@ -73,7 +73,7 @@ const directoryQuestions: readonly Question[] = [
     key: 'directory',
     label: 'Users come from a directory',
     kind: 'flag',
-    hint: 'Adds OpenLDAP, which Keycloak only reads. Fill it with its action import.',
+    hint: 'Adds OpenLDAP. Add people in Keycloak, or with its action import.',
   },
   {
     key: 'directoryNodes',

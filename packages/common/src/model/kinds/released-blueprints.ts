@@ -139,6 +139,7 @@ export const releasedFaults: Readonly<Record<'data' | 'security' | 'other', read
       'directory',
     ],
     ['keycloak', '1.0.0', '1.4.0', 'its admin console and the realm master answer every client'],
+    ['keycloak', '1.0.0', '1.4.0', 'settings and clients that leave the spec stay in Keycloak, also after an undo'],
     ['krakend', '1.0.0', '1.5.0', 'clients can choose their address if no proxy is listed'],
     ['krakend', '1.0.0', '1.5.0', 'every user of the host can read its environment'],
     ['nginx', '1.0.0', '1.8.0', forgedAtGateway, 'upstreams'],
@@ -237,6 +238,23 @@ export const releasedChanges: readonly ReleasedChange[] = [
     since: { postgresql: '1.4.0' },
     without: 'backupRepository',
     text: 'Unless "offSite" covers it, it now keeps daily backups in /var/backups on its own hosts. To do without, set "backupEvery: never"',
+  },
+  {
+    name: 'realm-defaults',
+    since: { keycloak: '1.4.0' },
+    text: 'All its realms then resist guessing, which refuses logins of one user that overlap. To do without, set "bruteForceProtected: false" in the definition. What you remove from a definition later is reset, and a client is disabled',
+  },
+  {
+    name: 'writable-directory',
+    since: { keycloak: '1.4.0' },
+    with: ['directory'],
+    text: 'Keycloak then changes passwords and people in its directory. To keep that read-only, set "writable: false" there',
+  },
+  {
+    name: 'one-password',
+    since: { openldap: '1.4.0' },
+    without: 'passwordPolicy',
+    text: 'It then refuses disabled users, and a second "userPassword" for an entry',
   },
   {
     name: 'login-download',

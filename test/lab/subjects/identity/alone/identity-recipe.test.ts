@@ -243,6 +243,14 @@ t.test('a help desk adds, disables, enables and unlocks people', async (t) => {
   t.ok(await works('ann'));
 });
 
+t.test('a lost administrator is replaced', async (t) => {
+  const [, user, password] = /user: (\S+)\s+password: (\S+)/.exec(await said('shoal service run id new-admin')) ?? [];
+  const form = `-d client_id=admin-cli -d grant_type=password -d username=${user} --data-urlencode 'password=${password}'`;
+  const curl = async (words: string) => JSON.parse((await app.exec(`curl -sS --cacert /root/ca.pem ${words}`)).stdout);
+  const { access_token: token } = await curl(`${form} https://id.example/realms/master/protocol/openid-connect/token`);
+  t.match(await curl(`-H 'Authorization: Bearer ${token}' https://id.example/admin/realms/staff`), { realm: 'staff' });
+});
+
 t.test('a scheduled rotation waits for SAML applications, and a command names them', async (t) => {
   t.match(await withRealm(`${apply} --reason scheduled`), /^0:/);
   const keys = () => cluster.ask<KeySetView>('key', 'show', 'id');
@@ -277,7 +285,7 @@ t.test('a password is changed while the first directory server is lost', async (
     const code = await binds(ldap1, 'kim', 'first');
     return code !== 255 && { code };
   });
-  t.equal(first.code, 49, 'its first answer refuses the old password');
+  t.same(first, { code: 49 }, 'its first answer refuses the old password');
   for (const server of [ldap1, ldap2]) t.equal(await binds(server, 'kim', 'changed'), 0);
   t.same([await works('kim', 'changed'), await works('kim')], [true, false]);
 });

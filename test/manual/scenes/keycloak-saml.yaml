@@ -1,0 +1,3 @@
+setup: |
+  spec_of keycloak > cluster.yaml
+  shoal apply cluster.yaml
