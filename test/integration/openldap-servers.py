@@ -132,7 +132,9 @@ class Imports(OnServers):
         self.succeeds(server.as_user("ldappasswd", *writer, "-s", "secret", ann))
         self.assertTrue(server.admits(ann, "secret"))
         self.assertNotIn("userPassword", self.succeeds(server.as_user("ldapsearch", *writer, "-b", ann)))
-        self.succeeds(change(f"dn: {ann}\nchangetype: modify\nadd: pwdStartTime\npwdStartTime: 20991231000000Z\n"))
+        self.succeeds(
+            change(f"dn: {ann}\nchangetype: modify\nadd: pwdStartTime\npwdStartTime: 20991231000000Z\n")
+        )
         self.assertFalse(server.admits(ann, "secret"))
         group = f"dn: cn=admins,{SUFFIX}\nobjectClass: groupOfNames\ncn: admins\nmember: {ann}\n"
         for refused in (change(group), server.as_user("ldapdelete", *writer, ann)):
@@ -188,10 +190,16 @@ class Imports(OnServers):
         output = self.succeeds(server.load(text))
         self.assertRegex(output, r"ds-sync-hist \(1\)")
         self.assertEqual(server.values("entryUUID", "(uid=dj)"), [uuid])
-        locks = ("ds-pwp-account-disabled: true", "nsAccountLock: TRUE", "pwdAccountLockedTime: 000001010000Z")
+        locks = (
+            "ds-pwp-account-disabled: true",
+            "nsAccountLock: TRUE",
+            "pwdAccountLockedTime: 000001010000Z",
+        )
         for number, lock in enumerate(locks):
             self.succeeds(server.load(person(f"gone{number}", lock, password)))
-            self.assertFalse(server.admits(f"uid=gone{number},{SUFFIX}", "secret"), "without a passwordPolicy")
+            self.assertFalse(
+                server.admits(f"uid=gone{number},{SUFFIX}", "secret"), "without a passwordPolicy"
+            )
         self.assertTrue(server.admits(f"uid=ns,{SUFFIX}", "secret"))
         self.assertIn("unknown attribute shoeSize", self.refused(server.load(person("x", "shoeSize: 9"))))
 

@@ -48,7 +48,7 @@ def put(admin: Admin, realm: str, component: Settings, settings: Settings) -> st
 
 def apply(admin: Admin, realm: str, directory: Settings | None, urls: str, is_changed: bool) -> None:
     """
-    `is_changed`: since this node last did this. Otherwise it only repairs, and leaves another revision's alone.
+    `is_changed`: since this node last did this. Otherwise it only repairs what its own revision has set.
     Without a directory, the provider is only disabled. Deleting it would delete what its users set up.
     """
     live = admin.call("GET", f"/{realm}")

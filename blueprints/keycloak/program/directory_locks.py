@@ -1,4 +1,4 @@
-"""Makes the directory refuse the people whom an admin has disabled in Keycloak, which keeps that to itself."""
+"""Makes the directory refuse the people whom an admin has disabled in Keycloak."""
 
 import base64
 import re
@@ -31,7 +31,9 @@ def follow(admin: Admin, realm: str, directory: Settings, urls: str, since_ms: i
     query = f"resourceTypes=USER&operationTypes=CREATE&operationTypes=UPDATE&dateFrom={max(since_ms, 1)}"
     events = admin.all(f"/{realm}/admin-events", query)
     for path in {event["resourcePath"] for event in events}:
-        if re.fullmatch(r"users/[\w-]+", path) and (user := admin.call("GET", f"/{realm}/{path}", allowed=404)):
+        if re.fullmatch(r"users/[\w-]+", path) and (
+            user := admin.call("GET", f"/{realm}/{path}", allowed=404)
+        ):
             store(user, realm, directory, urls)
     return began - OVERLAP_MS
 
@@ -41,6 +43,10 @@ def store(user: dict[str, Any], realm: str, directory: Settings, urls: str) -> N
         # Keycloak also shows someone as disabled whom the directory hides. That must not outlast the reason.
         if not user["enabled"] and directory_search.is_hidden(directory, urls, name):
             continue
-        change = f"{'delete' if user['enabled'] else 'replace'}: pwdStartTime\npwdStartTime: {lock_time(realm)}"
+        change = (
+            f"{'delete' if user['enabled'] else 'replace'}: pwdStartTime\npwdStartTime: {lock_time(realm)}"
+        )
         ldif = f"dn:: {base64.b64encode(name.encode()).decode()}\nchangetype: modify\n{change}\n"
-        directory_search.run("ldapmodify", login(directory), urls, [], ldif, (NO_SUCH_ATTRIBUTE, NO_SUCH_OBJECT))
+        directory_search.run(
+            "ldapmodify", login(directory), urls, [], ldif, (NO_SUCH_ATTRIBUTE, NO_SUCH_OBJECT)
+        )

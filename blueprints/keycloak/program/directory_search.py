@@ -95,9 +95,13 @@ def filter_for(ends: list[str], now: str) -> str:
 
 def is_hidden(directory: Settings, urls: str, name: str) -> bool:
     """Whether Keycloak's filter leaves out the entry with this DN, or it is gone."""
-    query = user_filter(directory.get("settings", {}).get(FILTER, PEOPLE), "", enabled_filter(directory, urls))
+    query = user_filter(
+        directory.get("settings", {}).get(FILTER, PEOPLE), "", enabled_filter(directory, urls)
+    )
     words = ["-LLL", "-s", "base", "-b", name, query, "1.1"]
-    return not run("ldapsearch", ("cn=reader", directory["password"]), urls, words, "", [NO_SUCH_OBJECT]).strip()
+    return not run(
+        "ldapsearch", ("cn=reader", directory["password"]), urls, words, "", [NO_SUCH_OBJECT]
+    ).strip()
 
 
 def namesakes(directory: Settings, urls: str) -> list[list[str]]:

@@ -36,7 +36,7 @@ def groups_base(directory: Settings) -> str:
 def provider(directory: Settings, urls: str, admits_strangers: bool) -> Settings:
     """
     `urls`: the servers, separated by spaces. Java tries them in this order, so one of them gets all writes.
-    `admits_strangers`: people can register, or come from another provider. They get no entry in the directory.
+    `admits_strangers`: people can register, or come from another provider. They get no directory entry.
     """
     (name, password), mode = login(directory), edit_mode(directory)
     own = {
@@ -83,7 +83,10 @@ def user_filter(wanted: str | None, present: str, enabled: str | None) -> str:
 
 def mappers(directory: Settings, settings: Settings) -> dict[str, tuple[str, Settings]]:
     """Kind and settings by name. `settings`: those of the provider."""
-    is_writable, adds_people = settings["editMode"] == "WRITABLE", text(settings["syncRegistrations"]) == "true"
+    is_writable, adds_people = (
+        settings["editMode"] == "WRITABLE",
+        text(settings["syncRegistrations"]) == "true",
+    )
 
     def attribute(own: str, source: str, is_written: bool = False) -> tuple[str, Settings]:
         names = {"user.model.attribute": own, "ldap.attribute": source}

@@ -34,7 +34,7 @@ def obstacle(data: Schemas, own: Minor) -> str | None:
     if found is None or found == own:
         return None
     if found > own:
-        return f"the database is from Keycloak {text(found)}, which {text(own)} would damage. Set version to that"
+        return f"the database is from Keycloak {text(found)}, which {text(own)} would damage"
     return f"the database is from Keycloak {text(found)}. If you have restored it, run the action migrate"
 
 

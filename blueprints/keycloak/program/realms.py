@@ -1,7 +1,7 @@
 """Brings the definition of a realm to Keycloak."""
 
 import json
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from typing import Any
 from urllib.parse import quote
 
@@ -21,7 +21,7 @@ class Comparison:
     record: dict[str, Any]
     differences: list[compare.Difference]
     # By client: the protocol mappers that people made. They are left out of `live`.
-    other_mappers: dict[str, list[dict[str, Any]]]
+    other_mappers: dict[str, list[dict[str, Any]]] = field(default_factory=dict)
 
     def of(self, *kinds: str) -> list[compare.Difference]:
         return [one for one in self.differences if one.kind in kinds]

@@ -13,7 +13,14 @@ REALM: dict[str, Any] = {
     "attributes/adminEventsExpiration": str(EVENT_SECONDS),
 }
 # Without CLIENT_LOGIN: the monitors log in to master several times a minute.
-MASTER_EVENTS = ["LOGIN", "LOGIN_ERROR", "LOGOUT", "CLIENT_LOGIN_ERROR", "UPDATE_CREDENTIAL", "REMOVE_CREDENTIAL"]
+MASTER_EVENTS = [
+    "LOGIN",
+    "LOGIN_ERROR",
+    "LOGOUT",
+    "CLIENT_LOGIN_ERROR",
+    "UPDATE_CREDENTIAL",
+    "REMOVE_CREDENTIAL",
+]
 # What Keycloak gives a client from its console, but not one from a realm file. Requiring signed requests
 # is left out, because that needs the application's certificate.
 SAML: dict[str, Any] = {

@@ -22,7 +22,9 @@ def holders(admin: Admin, keys: dict[str, Any], public_url: str) -> Iterator[dic
         names += [
             one["alias"]
             for one in admin.all(f"/{realm}/identity-provider/instances")
-            if one["enabled"] and one["config"].get("wantAuthnRequestsSigned") == "true" and is_fixed(one["config"])
+            if one["enabled"]
+            and one["config"].get("wantAuthnRequestsSigned") == "true"
+            and is_fixed(one["config"])
         ]
         metadata = f"{public_url}/realms/{realm}/protocol/saml/descriptor"
         yield from ({"signingKey": own["name"], "application": name, "metadata": metadata} for name in names)

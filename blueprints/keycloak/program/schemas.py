@@ -1,4 +1,4 @@
-"""Copies and exchanges Keycloak's tables inside their database, which needs no more rights than Keycloak has."""
+"""Copies and exchanges Keycloak's tables inside their database, with Keycloak's own rights."""
 
 from collections.abc import Iterator
 from contextlib import closing, contextmanager
@@ -20,17 +20,19 @@ BEFORE, NEWER, FAILED = "shoal_before", "shoal_newer", "shoal_failed"
 LOCK = 0x73686F616C
 
 TABLES = """
-    select relname from pg_class
-    where relnamespace = to_regnamespace(quote_ident(%s)) and relkind = 'r' and pg_has_role(relowner, 'usage')"""
-# Migrations name constraints and indexes, which "like ... including all" would rename. Foreign keys come last.
+    select relname from pg_class where relnamespace = to_regnamespace(quote_ident(%s))
+    and relkind = 'r' and pg_has_role(relowner, 'usage')"""
+# Migrations name constraints and indexes, which "like ... including all" would rename.
 DEFINITIONS = """
-    select format('alter table %%I add constraint %%I %%s', relname, conname, pg_get_constraintdef(c.oid)), contype = 'f'
-    from pg_constraint c join pg_class t on t.oid = conrelid where conrelid = any(%(tables)s::regclass[]) and contype <> 'n'
+    select format('alter table %%I add constraint %%I %%s', relname, conname, pg_get_constraintdef(c.oid)),
+        contype = 'f' as comes_last
+    from pg_constraint c join pg_class t on t.oid = conrelid
+    where conrelid = any(%(tables)s::regclass[]) and contype <> 'n'
     union all
     select replace(pg_get_indexdef(indexrelid), ' ON ' || %(schema)s || '.', ' ON '), false from pg_index
     where indrelid = any(%(tables)s::regclass[])
         and not exists (select from pg_constraint where conindid = indexrelid and contype <> 'f')
-    order by 2"""
+    order by comes_last"""
 
 
 def minor_of(version: str) -> Minor:
@@ -107,7 +109,9 @@ class Schemas:
                 self._rows(f"drop schema if exists {aside} cascade; create schema {aside}")
                 for source, target in ((self.live, aside), (backup, self.live)):
                     for (name,) in self._rows(TABLES, [source]):
-                        self._rows(f"alter table {self._quoted(source, name)} set schema {self._quoted(target)}")
+                        self._rows(
+                            f"alter table {self._quoted(source, name)} set schema {self._quoted(target)}"
+                        )
             self._rows(f"drop schema {backup} cascade; drop schema if exists {IN_PROGRESS}")
 
 

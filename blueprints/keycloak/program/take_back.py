@@ -27,7 +27,9 @@ def mapper_names(client: Part) -> list[str]:
     return [mapper.get("name", "") for mapper in client.get("protocolMappers") or []]
 
 
-def split_mappers(clients: list[Part], wanted: Part, record: Part) -> tuple[list[Part], dict[str, list[Part]]]:
+def split_mappers(
+    clients: list[Part], wanted: Part, record: Part
+) -> tuple[list[Part], dict[str, list[Part]]]:
     """The clients with only the spec's mappers, and the other mappers by client."""
     named, own, others = objects(wanted), [], {}
     for client in clients:

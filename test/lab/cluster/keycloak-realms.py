@@ -104,7 +104,13 @@ OTHER_REALM = {
     "webAuthnPolicySignatureAlgorithms": ["ES384"],
     "browserFlow": "direct grant",
     "browserSecurityHeaders": {"xFrameOptions": "DENY"},
-    "smtpServer": {"host": "mail.example", "from": "id@example.com", "auth": True, "user": "a", "password": "b"},
+    "smtpServer": {
+        "host": "mail.example",
+        "from": "id@example.com",
+        "auth": True,
+        "user": "a",
+        "password": "b",
+    },
     "attributes": {"team": "a", "a/b": "c", "adminEventsExpiration": "60"},
 }
 OTHER_CLIENT = {
@@ -118,7 +124,13 @@ OTHER_CLIENT = {
 # These exclude another switch, or need a feature of the server.
 FIXED = ("duplicateEmailsAllowed", "verifiableCredentialsEnabled", "scimApiEnabled")
 # Keycloak makes or deletes things for these, such as a client's secret.
-CREATING = ("adminPermissionsEnabled", "organizationsEnabled", "publicClient", "bearerOnly", "serviceAccountsEnabled")
+CREATING = (
+    "adminPermissionsEnabled",
+    "organizationsEnabled",
+    "publicClient",
+    "bearerOnly",
+    "serviceAccountsEnabled",
+)
 
 
 def other_values(live, choose):
@@ -149,7 +161,9 @@ def flat(value, place=""):
         value = {" ".join(one[key] for key in names if one.get(key)): one for one in value}
     if not isinstance(value, dict):
         return {place: sorted(value) if isinstance(value, list) else value}
-    made_up = r"(id|_id|containerId|parentId|internalId|createdTimestamp|.*creation\.time|shoal\..*|saml[._].*)"
+    made_up = (
+        r"(id|_id|containerId|parentId|internalId|createdTimestamp|.*creation\.time|shoal\..*|saml[._].*)"
+    )
     # The creation of a realm adds this to its clients, with the value that also applies without it.
     made_up += "|post.logout.redirect.uris"
     parts = [flat(one, f"{place}/{key}") for key, one in value.items() if not re.fullmatch(made_up, str(key))]
@@ -324,7 +338,9 @@ class Realms(unittest.TestCase):
         self.apply(joined(FIRST, {"clients": [theirs]}), overwrite=True)
         self.apply({})
         self.assertFalse(self.client("app")["enabled"])
-        self.assertEqual([self.client("theirs")[key] for key in ("enabled", "description")], [True, "by hand"])
+        self.assertEqual(
+            [self.client("theirs")[key] for key in ("enabled", "description")], [True, "by hand"]
+        )
         self.assertEqual([user["username"] for user in self.live("/users")], ["ann"])
         self.apply(FIRST)
         self.assertEqual([self.client("app")[key] for key in ("enabled", "secret")], [True, "one"])
@@ -340,7 +356,9 @@ class Realms(unittest.TestCase):
         api.call("PUT", f"/{self.name}", self.live() | {"displayName": "Hand", "rememberMe": True})
         path = f"/{self.name}/clients/{self.client('app')['id']}/protocol-mappers/models"
         api.call("POST", path, mapper("theirs", "t"))
-        self.apply({"rememberMe": True, "clients": [{"clientId": "app", "protocolMappers": [mapper("n", "b")]}]})
+        self.apply(
+            {"rememberMe": True, "clients": [{"clientId": "app", "protocolMappers": [mapper("n", "b")]}]}
+        )
         self.assertEqual(sorted(one["name"] for one in api.call("GET", path)), ["n", "theirs"])
         self.apply({"clients": [{"clientId": "app"}]})
         self.assertEqual([one["name"] for one in api.call("GET", path)], ["theirs"])
@@ -372,7 +390,9 @@ class Realms(unittest.TestCase):
             live = api.call("GET", f"/{name}")
             found = {key: compare.at(live, tuple(key.split("/"))) for key in safeguards.REALM}
             self.assertEqual(found, safeguards.REALM)
-        self.assertEqual([self.live()[key] for key in ("bruteForceProtected", "eventsEnabled")], [False, True])
+        self.assertEqual(
+            [self.live()[key] for key in ("bruteForceProtected", "eventsEnabled")], [False, True]
+        )
         self.apply({})
         self.assertTrue(self.live()["bruteForceProtected"])
 

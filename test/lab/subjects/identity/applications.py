@@ -59,7 +59,10 @@ def oauthlib() -> Any:
     import jwt
     from requests_oauthlib import OAuth2Session
 
-    server, client = discovered(), OAuth2Session("app", scope="openid email profile".split(), redirect_uri=APP)
+    server, client = (
+        discovered(),
+        OAuth2Session("app", scope="openid email profile".split(), redirect_uri=APP),
+    )
     back = log_in(client.authorization_url(server["authorization_endpoint"])[0]).headers["location"]
     text = client.fetch_token(server["token_endpoint"], authorization_response=back)["id_token"]
     keys = {key["kid"]: key for key in requests.get(server["jwks_uri"]).json()["keys"]}
