@@ -36,6 +36,7 @@ const homonyms: Readonly<Record<string, readonly string[]>> = {
   'an adapter': ['adapters/adapters', 'balancers/test-route'],
   'a parameter': ['compiler/login-uses', 'spec-checks/check-logins', 'references/service-edges'],
   'a port or a log': ['ports/inbound-ports', 'words/log-words'],
+  'a setting of single sign-on': ['keycloak-login', 'sso/provider-panel', 'sso/routes'],
   "a value of the demo's flag": ['serve/complete'],
 };
 

@@ -9,7 +9,7 @@ import directory_search
 import directory_settings
 import realms
 from admin import Admin
-from directory_settings import FILTER, OWN, Settings
+from directory_settings import FILTER, FULL_NAME, OWN, Settings
 from judge import Refused, digest
 
 NAME = "shoal:directory"
@@ -85,7 +85,9 @@ def apply(admin: Admin, realm: str, directory: Settings | None, urls: str, is_ch
 def put_mappers(admin: Admin, realm: str, parent: str, wanted: dict[str, tuple[str, Settings]]) -> None:
     present = components(admin, realm, parent, MAPPER)
     for name, one in present.items():
-        if name.startswith(OWN) and name not in wanted:
+        # The console refuses to save a user whose entry has been modified since its page was loaded.
+        is_in_the_way = name == "modify date" and FULL_NAME in wanted
+        if is_in_the_way or (name.startswith(OWN) and name not in wanted):
             admin.call("DELETE", f"/{realm}/components/{one['id']}", allowed=404)
     for name, (kind, settings) in wanted.items():
         new = {"name": name, "providerId": kind, "providerType": MAPPER, "parentId": parent}

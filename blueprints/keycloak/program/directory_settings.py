@@ -8,6 +8,8 @@ Settings = dict[str, Any]
 FILTER = "customUserSearchFilter"
 # Shoal deletes mappers with this prefix when it no longer needs them.
 OWN = "shoal:"
+# Only for a directory that Keycloak writes to.
+FULL_NAME = f"{OWN}full name"
 ATTRIBUTE = "user-attribute-ldap-mapper"
 # Any other time is a lockout after wrong passwords. Anyone can cause that, so it must not end sessions.
 LOCKED = "(pwdAccountLockedTime=000001010000Z)"
@@ -113,7 +115,7 @@ def mappers(directory: Settings, settings: Settings) -> dict[str, tuple[str, Set
         "groups": ("group-ldap-mapper", groups),
         # Keycloak would make one up for each SAML client, and has to store it with the user.
         f"{OWN}persistent ID": attribute("saml.persistent.name.id.for.*", settings["uuidLDAPAttribute"]),
-        **({f"{OWN}full name": ("full-name-ldap-mapper", full_name)} if is_writable else {}),
+        **({FULL_NAME: ("full-name-ldap-mapper", full_name)} if is_writable else {}),
         **{
             f"{OWN}claim {claim}": attribute(f"directory.{claim}", source)
             for claim, source in directory.get("claims", {}).items()

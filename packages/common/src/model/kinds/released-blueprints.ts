@@ -139,7 +139,12 @@ export const releasedFaults: Readonly<Record<'data' | 'security' | 'other', read
       'directory',
     ],
     ['keycloak', '1.0.0', '1.4.0', 'its admin console and the realm master answer every client'],
-    ['keycloak', '1.0.0', '1.4.0', 'settings and clients that leave the spec stay in Keycloak, also after an undo'],
+    [
+      'keycloak',
+      '1.0.0',
+      '1.4.0',
+      'settings and clients that leave the spec stay in Keycloak, also after an undo',
+    ],
     ['krakend', '1.0.0', '1.5.0', 'clients can choose their address if no proxy is listed'],
     ['krakend', '1.0.0', '1.5.0', 'every user of the host can read its environment'],
     ['nginx', '1.0.0', '1.8.0', forgedAtGateway, 'upstreams'],

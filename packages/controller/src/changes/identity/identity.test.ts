@@ -14,7 +14,8 @@ function contentOf(params: object, ldap: object = {}) {
   return { spec: parseSpec(JSON.stringify({ cluster: 'c', services }), 'cluster.yaml'), blueprints };
 }
 
-const change = (before: object, after: object) => identityServers(contentOf(before), contentOf(after), ['id']);
+const change = (before: object, after: object) =>
+  identityServers(contentOf(before), contentOf(after), ['id']);
 const realm = (definition: unknown) => ({ realms: { staff: { definition } } });
 const directory = { service: 'ldap', suffix: 'o=a', password: { secret: 'reader' } };
 
@@ -22,7 +23,10 @@ t.test('only another minor version has downtime, and only an older one asks', as
   const [up, down] = [change({}, { version: '26.10.0' }), change({ version: '26.10.0' }, {})];
   const others = [change({}, { version: '26.7.2' }), identityServers(undefined, contentOf({}), ['id'])];
   t.same([up, down, ...others].map(needsDowntime), [true, true, false, false]);
-  t.same([up, down, ...others].map((one) => downgradeLosses(one).length), [0, 1, 0, 0]);
+  t.same(
+    [up, down, ...others].map((one) => downgradeLosses(one).length),
+    [0, 1, 0, 0],
+  );
   t.match(versionWarnings(up, 0), [/^id has downtime .* 26\.7\.\d+ and 26\.10\.0 can't run together/]);
   t.match(withDowntime({ strategy: 'canary', onFailure: 'stop', nodeDeadline: '2h' }), {
     strategy: 'one-by-one',
@@ -32,7 +36,8 @@ t.test('only another minor version has downtime, and only an older one asks', as
 });
 
 t.test('a minor version is outdated after half a year', async (t) => {
-  const at = (version: string, day: string) => versionWarnings(change({ version }, { version }), Date.parse(day));
+  const at = (version: string, day: string) =>
+    versionWarnings(change({ version }, { version }), Date.parse(day));
   t.same([at('26.7.4', '2026-12-31'), at('26.8.0', '2027-02-01')], [[], []]);
   t.match(at('26.7.4', '2027-02-10'), [/26\.7 is about 7 months old/]);
 });

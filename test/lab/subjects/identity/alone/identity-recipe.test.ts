@@ -48,6 +48,8 @@ async function said(script: string): Promise<string> {
   return `${code}: ${stdout}`;
 }
 
+let algorithm = 'RS256';
+
 /** Runs a command with the recipe's spec, in which the realm has more. */
 async function withRealm(command: string, definition: object = {}, directory: object = {}): Promise<string> {
   const spec = parse(await controller.read('/root/recipe.yaml'));
@@ -71,7 +73,7 @@ async function withRealm(command: string, definition: object = {}, directory: ob
     ...definition,
   };
   staff.directory = { ...staff.directory, claims: { department: 'departmentNumber' }, ...directory };
-  if (command.includes('scheduled')) spec.signingKeys.id = { rotateEvery: '1m', cacheTime: '1s' };
+  spec.signingKeys.id = { ...spec.signingKeys.id, cacheTime: '1s', algorithm };
   await controller.write('/root/cluster.yaml', JSON.stringify(spec));
   return said(`shoal ${command}`);
 }
@@ -120,8 +122,8 @@ async function browser(t: Parameters<typeof launchBrowser>[0]) {
   async function setPassword(password: string): Promise<void> {
     await page.locator('#password-new').fill(password);
     await page.locator('#password-confirm').fill(password);
-    const back = page.waitForRequest(/^https:\/\/app\.example\/callback.*code=/);
-    await Promise.all([back, page.locator('#password-confirm').press('Enter', { noWaitAfter: true })]);
+    const saved = page.waitForResponse((response) => response.request().method() === 'POST');
+    await Promise.all([saved, page.locator('#password-confirm').press('Enter', { noWaitAfter: true })]);
   }
   return { page, start, setPassword };
 }
@@ -194,6 +196,7 @@ t.test('the link for a forgotten password goes to the new address, and works', a
   t.match(mail, /^hal\.new@example\.org /);
   await page.goto(/https:\S+/.exec(mail)?.[0] ?? '');
   await setPassword('second');
+  await page.getByText('Your account has been updated').first().waitFor();
   t.same([await binds(ldap1, 'hal', 'second'), await binds(ldap1, 'hal', 'first')], [0, 49]);
 });
 
@@ -244,18 +247,28 @@ t.test('a help desk adds, disables, enables and unlocks people', async (t) => {
 });
 
 t.test('a lost administrator is replaced', async (t) => {
-  const [, user, password] = /user: (\S+)\s+password: (\S+)/.exec(await said('shoal service run id new-admin')) ?? [];
+  const [, user, password] =
+    /user: (\S+)\s+password: (\S+)/.exec(await said('shoal service run id new-admin')) ?? [];
   const form = `-d client_id=admin-cli -d grant_type=password -d username=${user} --data-urlencode 'password=${password}'`;
-  const curl = async (words: string) => JSON.parse((await app.exec(`curl -sS --cacert /root/ca.pem ${words}`)).stdout);
-  const { access_token: token } = await curl(`${form} https://id.example/realms/master/protocol/openid-connect/token`);
-  t.match(await curl(`-H 'Authorization: Bearer ${token}' https://id.example/admin/realms/staff`), { realm: 'staff' });
+  const curl = async (words: string) =>
+    JSON.parse((await app.exec(`curl -sS --cacert /root/ca.pem ${words}`)).stdout);
+  const { access_token: token } = await curl(
+    `${form} https://id.example/realms/master/protocol/openid-connect/token`,
+  );
+  t.match(await curl(`-H 'Authorization: Bearer ${token}' https://id.example/admin/realms/staff`), {
+    realm: 'staff',
+  });
 });
 
 t.test('a scheduled rotation waits for SAML applications, and a command names them', async (t) => {
-  t.match(await withRealm(`${apply} --reason scheduled`), /^0:/);
+  // That makes it due at once. The shortest interval is an hour.
+  algorithm = 'PS256';
+  t.match(await withRealm(apply), /^0:/);
   const keys = () => cluster.ask<KeySetView>('key', 'show', 'id');
   await until('the notice', async () => (await said('shoal status')).includes('is held back'));
   t.equal((await keys()).keys.length, 1);
+  algorithm = 'RS256';
+  t.match(await withRealm(apply), /^0:/);
   const accepts = async (library: string) =>
     (await logIn(library, 'kim', 'first', persistent)).startsWith('{');
   t.same([await accepts('onelogin'), await accepts('pysaml2')], [true, true]);
