@@ -110,7 +110,7 @@ def alone(settings: Settings, data: Schemas) -> Iterator[None]:
 def migrate_schema(settings: Settings, data: Schemas, schema: str) -> None:
     """An export migrates first, and joins no cluster."""
     # Without the real tables on its search path, no statement can reach them.
-    properties = f"{settings['options']['db-url-properties']}&currentSchema={schema}"
+    properties = f"{server.options(settings)['db-url-properties']}&currentSchema={schema}"
     place = {"KC_DB_SCHEMA": schema, "KC_DB_URL_PROPERTIES": properties} if schema == TRIAL else {}
     with tempfile.TemporaryDirectory(dir=host.HOME) as folder:
         words = ["export", "--optimized", "--realm=master", "--users=skip", f"--dir={folder}"]
