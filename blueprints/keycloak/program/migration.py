@@ -20,6 +20,7 @@ from server import Settings
 # has migrated the database from it.
 STATE = host.HOME / "version.json"
 STOP_SECONDS = 120
+MIGRATES = {"KC_SPI_CONNECTIONS_JPA__QUARKUS__MIGRATION_STRATEGY": "update"}
 
 
 def text(minor: Minor) -> str:
@@ -108,13 +109,13 @@ def alone(settings: Settings, data: Schemas) -> Iterator[None]:
 
 
 def migrate_schema(settings: Settings, data: Schemas, schema: str) -> None:
-    """An export migrates first, and joins no cluster."""
+    """An export can migrate first, and joins no cluster."""
     # Without the real tables on its search path, no statement can reach them.
     properties = f"{server.options(settings)['db-url-properties']}&currentSchema={schema}"
     place = {"KC_DB_SCHEMA": schema, "KC_DB_URL_PROPERTIES": properties} if schema == TRIAL else {}
     with tempfile.TemporaryDirectory(dir=host.HOME) as folder:
         words = ["export", "--optimized", "--realm=master", "--users=skip", f"--dir={folder}"]
-        server.tool(settings, server.prepared(settings), words, place)
+        server.tool(settings, server.prepared(settings), words, place | MIGRATES)
     if data.minor(schema) != minor_of(settings["version"]):
         raise Refused("Keycloak hasn't migrated it")
 

@@ -1,4 +1,4 @@
-import t from 'tap';
+import t, { type Test } from 'tap';
 import { describeLogins } from '../../../../load/logins/report.js';
 import { IdentityCluster } from '../../../cluster/identity.js';
 import { keycloakFiles } from '../../../cluster/keycloak.js';
@@ -49,7 +49,7 @@ const running = async (expected: string) => {
 };
 
 /** Applies under load, and prints the downtime. */
-async function change(changes: Readonly<Record<string, unknown>>, ...flags: string[]) {
+async function change(t: Test, changes: Readonly<Record<string, unknown>>, ...flags: string[]) {
   const load = await identity.startLogins({ ...entrance, perSecond: 0.3 });
   const result = await identity.run(changes, 'apply', '--yes', ...flags);
   await identity.works(entrance);
@@ -87,14 +87,14 @@ t.test('a migration that fails on the copy stops nothing', async (t) => {
         where schema_name = current_setting('lab.schema') and command_tag = 'CREATE INDEX') then raise 'made to fail'; end if; end $$;
     create event trigger refuse on ddl_command_end execute function refuse();
     alter database keycloak set lab.schema = 'shoal_trial'`);
-  const { code, text, logins } = await change(version('26.7.3'));
+  const { code, text, logins } = await change(t, version('26.7.3'));
   t.same([code, logins.failed, await schemas()], [7, 0, '']);
   t.match(text, /failed on a copy, so the database is unchanged.*made to fail/s);
 });
 
 t.test('a migration that fails halfway ends on the old version with its data', async (t) => {
   await sql("alter database keycloak set lab.schema = 'public'");
-  const { code, text } = await change(version('26.7.3'));
+  const { code, text } = await change(t, version('26.7.3'));
   t.equal(code, 7);
   t.match(text, 'made to fail');
   t.same({ structure: await structure(), data: await data(), keys: (await running('26.6.4')).keys }, before);
@@ -103,7 +103,7 @@ t.test('a migration that fails halfway ends on the old version with its data', a
 });
 
 t.test('one apply upgrades, and keeps users, keys and clients', { bail: true }, async (t) => {
-  t.equal((await change(version('26.7.3'))).code, 0);
+  t.equal((await change(t, version('26.7.3'))).code, 0);
   t.same([await data(), (await running('26.7.3')).keys], [before.data, before.keys]);
   t.not(await structure(), before.structure);
   t.match(await schemas(), 'shoal_before');
@@ -119,7 +119,7 @@ read = host.read; host.read = lambda name: read(name) | {'version': '26.6.4'}; m
 t.test('the way back asks, and restores the database from before the upgrade', async (t) => {
   const refused = await identity.run(version('26.6.4'), 'apply', '--yes');
   t.match(refused.text, /database from before the upgrade.*--past-migrations/s);
-  t.equal((await change(version('26.6.4'), '--past-migrations')).code, 0);
+  t.equal((await change(t, version('26.6.4'), '--past-migrations')).code, 0);
   t.same({ structure: await structure(), data: await data(), keys: (await running('26.6.4')).keys }, before);
   t.match(await schemas(), 'shoal_newer');
 });
