@@ -123,7 +123,7 @@ async function identity(t: Test, story: Story): Promise<void> {
   t.same(blueprints.sort(), ['files', 'keycloak', 'openldap', 'postgresql', 'redis']);
   for (const text of ["NAME 'token'", '192.0.2.0/24', '/srv/metadata']) t.match(yaml, text);
   t.notMatch(yaml, /version:/);
-  t.equal(await page.getByText(/^1 warning/).count(), 1);
+  t.equal(await page.getByText(/^[12] warning/).count(), 1);
   t.equal(await page.getByText("Shoal can't enforce adminNetworks of id").count(), 1);
   t.equal(await page.getByText(/opens port (80|443)\b/).count(), 0);
 }

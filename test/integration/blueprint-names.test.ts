@@ -51,7 +51,7 @@ function namesBlueprint(file: string, line: string): boolean {
   if (
     Object.values(homonyms)
       .flat()
-      .some((one) => file.endsWith(`/${one}.ts`))
+      .some((one) => file.replace(/x$/, '').endsWith(`/${one}.ts`))
   )
     return false;
   return found.some((match) => !everyday.includes(match.slice(1).join('')));

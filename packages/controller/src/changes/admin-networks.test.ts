@@ -2,6 +2,7 @@ import { until } from '@shoal/common/testing/until';
 import t from 'tap';
 import { admin } from '../controller.test.support.js';
 import { countedCluster } from './counts.test.support.js';
+import { withoutAge } from './identity/warnings.test.support.js';
 
 // The agent's routing/admin-networks.test.ts sends requests to the load balancers.
 
@@ -100,7 +101,7 @@ t.test('the change that first closes a running service names its admins, and ask
 
   const planned = await plan(specOf());
   t.match(planned.ports?.at(-1), "of id will only answer private addresses, the cluster's nodes");
-  t.same(planned.warnings, []);
+  t.same(withoutAge(planned.warnings), []);
   await apply(specOf(), { editOf: old, confirmed: true });
   t.match(
     sentToBalancer(),

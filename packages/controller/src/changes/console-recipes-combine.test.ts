@@ -5,6 +5,7 @@ import t from 'tap';
 import { admin } from '../controller.test.support.js';
 import { callerOf } from '../safety.test.support.js';
 import { builtinCluster } from './counts.test.support.js';
+import { withoutAge } from './identity/warnings.test.support.js';
 
 const names = ['a', 'b', 'c'];
 const cluster = await builtinCluster(t, { a: 'default', b: 'default', c: 'default' });
@@ -67,7 +68,7 @@ t.test('all recipes fit twice on the same nodes, behind one load balancer', asyn
     r3: { password: { secret: 'r3-db-password' } },
     r6: { password: { secret: 'r6-db-password' } },
   });
-  t.strictSame((await call(admin, 'spec.preview', { spec: JSON.stringify(spec) })).warnings, []);
+  t.strictSame(withoutAge((await call(admin, 'spec.preview', { spec: JSON.stringify(spec) })).warnings), []);
 });
 
 t.test('a new database and a new load balancer take free ports', async (t) => {

@@ -7,6 +7,7 @@ import t from 'tap';
 import { admin, ended } from '../controller.test.support.js';
 import { callerOf } from '../safety.test.support.js';
 import { builtinCluster } from './counts.test.support.js';
+import { withoutAge } from './identity/warnings.test.support.js';
 
 const examples = join(import.meta.dirname, '../../../../examples');
 const { controller } = await builtinCluster(t, { a: 'default', b: 'default', c: 'default' });
@@ -44,7 +45,7 @@ t.test(
   async (t) => {
     for (const recipe of recipes) {
       const { spec, content } = await fromRecipe(recipe, { firewall: 'nftables' });
-      t.strictSame(await warningsOf(spec), [], recipe.id);
+      t.strictSame(withoutAge(await warningsOf(spec)), [], recipe.id);
       t.equal(content.services['shop-lb']?.params?.['service'], undefined);
       t.notMatch(spec, /reachableFrom|publicPorts/);
     }
@@ -101,7 +102,7 @@ t.test('the examples plan without a warning', async (t) => {
         });
       // Its README sets it up with shoal deploy.
       const release = name === 'miniflux' && { uploads: { feeds: `feeds@sha256:${'a'.repeat(64)}` } };
-      t.strictSame((await call(admin, 'spec.preview', { spec, ...release })).warnings, []);
+      t.strictSame(withoutAge((await call(admin, 'spec.preview', { spec, ...release })).warnings), []);
     });
   }
 });

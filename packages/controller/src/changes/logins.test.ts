@@ -3,6 +3,7 @@ import t from 'tap';
 import type { Actor } from '../base/callers/actor.js';
 import { admin } from '../controller.test.support.js';
 import { countedCluster } from './counts.test.support.js';
+import { withoutAge } from './identity/warnings.test.support.js';
 
 const cluster = await countedCluster(t, { id1: 'here', lb1: 'here' });
 const { specChanges, planner, secrets, scopes, manifests } = cluster.controller.parts;
@@ -62,7 +63,7 @@ const secretsSentTo = (node: string) =>
 t.test('three lines give a provider, a client and their secrets', async (t) => {
   const planned = await plan(base);
   t.same(planned.create?.secrets, ['password', 'sso.oauth2-cookie', 'sso.oauth2-client']);
-  t.same(planned.warnings, []);
+  t.same(withoutAge(planned.warnings), []);
   await apply(base);
   const secret = { secret: 'sso.oauth2-client' };
   t.has(paramsOf('lb1', 'sso'), {

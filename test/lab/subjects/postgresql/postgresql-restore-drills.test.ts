@@ -218,7 +218,8 @@ await t.test(
     await fill('large', 2_000_000);
     await apply();
     await until('a backup that closes the gap', async () => restored.test(await command('drill')));
-    await sql('update large set n = 0 where n % 4 = 0');
+    // Otherwise autovacuum would write WAL after the drill, which only the recovery replays.
+    await sql('update large set n = 0 where n % 4 = 0', 'vacuum analyze large');
     const stated = Number(restored.exec(await command('drill'))?.[1]);
     await db1.exec(`systemctl stop 'postgresql-db*'; rm -r ${home}`);
     const { stdout, stderr } = await cluster.apply(
