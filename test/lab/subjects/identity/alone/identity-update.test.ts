@@ -26,6 +26,12 @@ async function logins(perSecond: number) {
   return startLogins(lab, { host: 'id.example', addresses: [n1.address], ca, ...user, perSecond });
 }
 
+async function logIn(): Promise<true> {
+  const report = await (await logins(0)).stop();
+  if (report.failed > 0) throw new Error(describeLogins(report));
+  return true;
+}
+
 t.test('a person from the directory logs in', { bail: true }, async (t) => {
   const answers = `host=id.example realm=staff directory=yes directoryNodes=n1,n2 suffix=${suffix}`;
   const download = `download=yes downloadFrom=${await serveKeycloak(cluster)} version=26.7.3 'javaOptions=${javaOptions.join(' ')}'`;
@@ -44,24 +50,22 @@ t.test('a person from the directory logs in', { bail: true }, async (t) => {
   await controller.write('/root/cluster.yaml', JSON.stringify(spec));
   const hal = `dn: uid=hal,${suffix}\nobjectClass: inetOrgPerson\ncn: hal\ngivenName: A\nsn: B\nmail: hal@example.org\nuserPassword: first\n`;
   await controller.write('/root/people.ldif', hal);
-  t.equal(
-    (
-      await type(
-        'shoal apply cluster.yaml --yes | tail -n 20 && shoal service run id-ldap import --file people.ldif',
-      )
-    ).code,
-    0,
-  );
-  t.match(await (await logins(0)).stop(), { succeeded: 1 });
+  for (const command of ['apply cluster.yaml --yes', 'service run id-ldap import --file people.ldif']) {
+    const { code, text } = await type(`shoal ${command}`);
+    t.equal(code, 0, text.slice(-500));
+  }
+  // A new Keycloak's first logins are slow.
+  for (const _ of [1, 2, 3, 4]) await lab.waitFor(logIn, { what: 'a login', timeoutMs: 180_000 });
 });
 
 t.test('the update fails no login, and brings the new defaults', async (t) => {
   const load = await logins(0.5);
   t.equal((await type(`shoal upgrade /opt/new/shoal*_${version}_*.deb --yes`)).code, 0);
-  t.equal((await type('shoal blueprint update id id-ldap id-lb --yes')).code, 0);
+  const { code, text } = await type('shoal blueprint update id id-ldap id-lb --yes');
+  t.equal(code, 0, text.slice(-1500));
   const report = await load.stop();
   t.comment(describeLogins(report));
-  t.match(report, { failed: 0, refused: 0 });
+  t.match(report, { failed: 0, refused: 0 }, describeLogins(report));
   const script = `import sys; sys.path.insert(0, '/etc/shoal-keycloak/id/program'); import commands; api = commands.connected()[2]
 print(api.call('GET', '/master')['bruteForceProtected'], api.call('GET', '/staff/components?name=shoal:directory')[0]['config']['editMode'])`;
   t.equal((await n1.exec(['python3', '-Bc', script])).stdout, "True ['WRITABLE']\n");
