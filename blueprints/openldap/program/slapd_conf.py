@@ -10,19 +10,7 @@ from ldif_text import unfolded, value_of
 # The monitor database gives it a password without an entry in the users' data.
 REPLICATOR = "cn=replicator,cn=Monitor"
 
-# For Keycloak, where deleting a user must not delete the person's entry. It can't read passwords.
 WRITER = "cn=writer"
-WRITER_ACCESS = tuple(
-    f"access to {what} by dn.exact={WRITER} {rights} by * break"
-    for what, rights in (
-        ("filter=(objectClass=inetOrgPerson) attrs=userPassword", "=w"),
-        ("attrs=userPassword,pwdHistory", "none"),
-        ("attrs=children", "add"),
-        ("filter=(objectClass=inetOrgPerson) attrs=entry", "add"),
-        ("filter=(objectClass=inetOrgPerson) attrs=@inetOrgPerson,pwdStartTime", "write"),
-        ("*", "read"),
-    )
-)
 
 # Computed for each search. The overlay memberof stores its values, and doesn't work with replication.
 MEMBER_OF = (
@@ -111,6 +99,21 @@ def has_policy(definition: dict[str, Any]) -> bool:
     return bool(definition.get("passwordPolicy")) or not any(re.search(r"\.42\.2\.27\.8\.|'pwd", text) for text in definition["schemas"].values())
 
 
+def writer_access(definition: dict[str, Any]) -> list[str]:
+    """For Keycloak, where deleting a user must not delete the person's entry. It can't read passwords."""
+    history, lock = (",pwdHistory", ",pwdStartTime") if has_policy(definition) else ("", "")
+    people = "filter=(objectClass=inetOrgPerson)"
+    rights = {
+        f"{people} attrs=userPassword": "=w",
+        f"attrs=userPassword{history}": "none",
+        "attrs=children": "add",
+        f"{people} attrs=entry": "add",
+        f"{people} attrs=@inetOrgPerson{lock}": "write",
+        "*": "read",
+    }
+    return [f"access to {what} by dn.exact={WRITER} {right} by * break" for what, right in rights.items()]
+
+
 def definition_lines(definition: dict[str, Any], folder: Path, database: tuple[str, ...] = ()) -> list[tuple[str, str]]:
     """Lines for the schema and the database, each with its place in the spec. `database`: lines before the access rules."""
     lines = [("", f"moduleload {name}") for name in ("back_mdb", "syncprov", "argon2", "pw-sha2")]
@@ -148,7 +151,7 @@ def server_text(definition: dict[str, Any], folder: Path, *, server_id: str, con
         # slapd would also accept the password of an entry with the administrator's name.
         f"access to dn.exact={admin} attrs=userPassword by * none",
         f"access to dn.subtree={quoted(f'cn=shoal,{suffix}')} by * none",
-        *(WRITER_ACCESS if writer_folder else ()),
+        *(writer_access(definition) if writer_folder else ()),
     )
     policy = ("overlay ppolicy", f"ppolicy_default {POLICY}", "database ldif", f"suffix {POLICY}", f"directory {quoted(policies)}", "access to * by * none")
 
