@@ -387,7 +387,7 @@ export class SpecChecker {
     content: RevisionContent,
     { spec: text, file }: SpecText,
     hidden?: HiddenNames,
-    { isMixed = false, isRequested = false } = {},
+    { isMixed = false, isRequested = false }: { isMixed?: boolean; isRequested?: boolean } = {},
   ): Promise<void> {
     const document = await parseSpecYaml(text, file);
     const context = { ...this.#context(await this.#running(), hidden), isStored: true };

@@ -20,7 +20,7 @@ type Selection = OperationInput<'release.plan-update'>;
 const hour = 3_600_000;
 
 function summary(plan: Plan, paint: Palette): string {
-  return `${warningLines(plan.warnings, paint)}\n${nodesSummary(plan.nodes, paint)}`;
+  return `${warningLines([...plan.warnings, ...(plan.losses ?? []).map(({ text }) => text)], paint)}\n${nodesSummary(plan.nodes, paint)}`;
 }
 
 /**
@@ -44,16 +44,19 @@ export async function previewUpdate(context: CommandContext, chosen: Selection):
 export async function runUpdate(
   context: CommandContext,
   updates: readonly BlueprintUpdate[],
-  flags: Pick<UpdateFlags, 'backup' | 'detach'>,
+  flags: Pick<UpdateFlags, 'backup' | 'detach'> & { readonly confirmed?: boolean },
 ): Promise<void> {
-  const { backup } = flags;
+  const { backup, confirmed } = flags;
   const databases = updates.filter(({ needsBackup }) => backup && needsBackup);
   if (databases.length > 0)
     context.progress(() => `Backing up ${databases.map(({ service }) => service).join(', ')} ...\n`);
   const services = updates.map(({ service }) => service);
-  const applied = await context.withClient((client) => client.call('release.update', { services, backup }), {
-    timeoutMs: 300_000 + databases.length * hour,
-  });
+  const applied = await context.withClient(
+    (client) => client.call('release.update', { services, backup, ...(confirmed && { confirmed }) }),
+    {
+      timeoutMs: 300_000 + databases.length * hour,
+    },
+  );
   await context.withClient((client) => followApplied(context, client, applied, flags));
 }
 
@@ -70,7 +73,7 @@ async function update(context: CommandContext, names: string[], flags: UpdateFla
   await runUpdate(
     context,
     updates.filter(({ isPinned }) => !isPinned),
-    flags,
+    { ...flags, confirmed: plan.losses !== undefined },
   );
 }
 

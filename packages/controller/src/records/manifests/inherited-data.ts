@@ -58,7 +58,8 @@ export function withInheritedData(
   inherits: readonly string[],
 ): readonly ManifestService[] {
   return services.map((service) => {
-    const offSite = inherits.includes(originalNameIn(service)) && guarded(kindOfService(service), service.params);
+    const offSite =
+      inherits.includes(originalNameIn(service)) && guarded(kindOfService(service), service.params);
     return offSite
       ? { ...service, params: { ...service.params, offSite: { ...offSite, hadData: true } } }
       : service;

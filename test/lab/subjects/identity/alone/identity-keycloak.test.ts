@@ -275,7 +275,9 @@ t.test('a list of networks closes the administration, after naming whom it locks
   t.equal((await logIn(controller)).status, '200', 'it has a private address');
   const onlyNodes = { [`${id}.adminNetworks`]: ['nodes'] };
   const isNamed = async () =>
-    (await identity.run(onlyNodes, 'plan')).text.includes(`came from ${controller.address}`);
+    new RegExp(`came\\s+from[\\s\\d.,]+${controller.address}\\b`).test(
+      (await identity.run(onlyNodes, 'plan')).text,
+    );
   await cluster.lab.waitFor(isNamed, { what: 'the admin in the plan', timeoutMs: 120_000, intervalMs: 3000 });
   t.match(await refusal(onlyNodes, 'apply'), 'This change needs confirmation');
 
