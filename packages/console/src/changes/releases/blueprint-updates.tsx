@@ -87,8 +87,10 @@ function UpdateDialog({
   const databases = (query.data?.[0].updates ?? [])
     .filter(({ needsBackup }) => needsBackup)
     .map(({ service }) => service);
+  const losses = (query.data?.[1].losses ?? []).map(({ text }) => text);
   const submit = async () => {
-    navigate(`/rollouts/${(await call('release.update', { services, backup })).revision}`);
+    const confirmed = losses.length > 0;
+    navigate(`/rollouts/${(await call('release.update', { services, backup, confirmed })).revision}`);
   };
   return (
     <FormDialog
@@ -103,7 +105,7 @@ function UpdateDialog({
       <QueryResult query={query} what="the plan">
         {([{ steps }, plan]) => (
           <>
-            <PlanWarnings warnings={[...steps.map(stepText), ...plan.warnings]} />
+            <PlanWarnings warnings={[...losses, ...steps.map(stepText), ...plan.warnings]} />
             <ul>
               {effects(plan).map((text) => (
                 <li key={text}>{text}</li>
