@@ -118,7 +118,8 @@ export class AdminLockouts {
       signal.throwIfAborted();
       const { lines } = await this.#deps.logs.search({
         ...query,
-        search: [`"${path.slice(1)}" status=2*`, ...skipped].join(' '),
+        // By its words, because HAProxy escapes the slashes in its lines.
+        search: [`${path.replaceAll('/', ' ').trim()} status=2*`, ...skipped].join(' '),
       });
       const conditions = lines
         .toReversed()

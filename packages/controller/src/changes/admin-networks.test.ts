@@ -69,7 +69,12 @@ let sequence = 0;
 async function log(client: string, path: string, { status = '200', host = 'id.example', count = 1 } = {}) {
   const fields = { client, path, status, host };
   const sequences = Array.from({ length: count }, () => ++sequence);
-  const record = { service: 'lb', atMs: Date.now(), line: JSON.stringify(fields), fields };
+  const record = {
+    service: 'lb',
+    atMs: Date.now(),
+    line: JSON.stringify(fields).replaceAll('/', '\\/'),
+    fields,
+  };
   await cluster.agent('lb1').shipLogs('spool', sequences, record);
   await until('the lines', async () => (await logs.search({ search: `client=${client}` })).lines.length > 0);
 }
