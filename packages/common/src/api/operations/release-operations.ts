@@ -55,6 +55,8 @@ export interface ReleaseOperations {
       CommitOptions & {
         /** First back up the databases that have a repository. Nothing is updated if that fails, or if the caller disconnects meanwhile. @default true */
         backup?: boolean;
+        /** Accept the plan's losses, such as clients that a new default locks out. */
+        confirmed?: boolean;
       };
     output: ApplyResult;
   };

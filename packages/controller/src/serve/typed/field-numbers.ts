@@ -465,7 +465,7 @@ export const fieldNumbers: FieldNumbers = {
   'ReleasesPlanUpdateRequest': 'services',
   'ReleasesRestoreRequest': 'service revision reason based_on strategy past_migrations old_secrets',
   'ReleasesRestoreRequest.Strategy': 'one-by-one batches canary all-at-once',
-  'ReleasesUpdateRequest': 'services reason based_on strategy backup',
+  'ReleasesUpdateRequest': 'services reason based_on strategy backup confirmed',
   'ReleasesUpdateRequest.Strategy': 'one-by-one batches canary all-at-once',
   'Report': 'name description service from columns rows failures omitted_rows omitted_nodes',
   'Report.Failures': 'node reason',

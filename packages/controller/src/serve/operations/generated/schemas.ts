@@ -10588,6 +10588,10 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
             'First back up the databases that have a repository. Nothing is updated if that fails, or if the caller disconnects meanwhile.',
           default: true,
         },
+        confirmed: {
+          type: 'boolean',
+          description: "Accept the plan's losses, such as clients that a new default locks out.",
+        },
       },
       additionalProperties: false,
     },
