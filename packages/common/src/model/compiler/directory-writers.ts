@@ -1,12 +1,11 @@
 import { isMapping } from '../../base/config/is-mapping.js';
 import type { BlueprintSet } from '../blueprint/blueprint-set.js';
 import { kindOf } from '../blueprint/kind.js';
-import { originalNameOf } from '../spec/original-names.js';
+import { schemaAt } from '../blueprint/schema-places.js';
 import type { Params, Spec } from '../spec/spec.js';
 import { knownService } from './login-uses.js';
-import { paramsOf, storedName, withNeed, withParams } from './spec-edits.js';
+import { paramsOf, withNeed, withParams, withSecret } from './spec-edits.js';
 
-const writableAt = ['realms', 'additionalProperties', 'properties', 'directory', 'properties', 'writable'];
 const mappingOf = (value: unknown): Params => (isMapping(value) ? (value as Params) : {});
 
 /**
@@ -19,7 +18,7 @@ export function withDirectoryWriters(spec: Spec, blueprints: BlueprintSet): Spec
     // Earlier versions and their copies only read.
     const canWrite =
       kindOf(definition) === 'identity-server' &&
-      writableAt.reduce<unknown>((above, key) => mappingOf(above)[key], definition?.parameters);
+      schemaAt(definition?.parameters['realms'], ['any', 'directory', 'writable']);
     return canWrite ? Object.keys(mappingOf(params?.['realms'])).map((realm) => ({ name, realm })) : [];
   });
   return realms.reduce((before, { name, realm }) => withWriter(before, name, realm, blueprints), spec);
@@ -43,13 +42,8 @@ function withWriter(spec: Spec, name: string, realm: string, blueprints: Bluepri
   );
   if (!(directory['writable'] ?? !(hasOwnRules || hasOwnLogin))) return spec;
 
-  const secret = storedName(originalNameOf(spec, server), 'writer');
-  const given = service?.params?.['writerPassword'];
-  const writerPassword = given || { secret };
-  const secrets = [...new Set([...(spec.create?.secrets ?? []), secret])];
-  const created = given
-    ? spec
-    : withParams({ ...spec, create: { ...spec.create, secrets } }, server, { writerPassword });
+  const created = withSecret(spec, server, 'writerPassword', 'writer');
+  const writerPassword = paramsOf(created, server)['writerPassword'] ?? '';
   const changed = { ...realms, [realm]: { ...entry, directory: { ...directory, writerPassword } } };
   return withNeed(withParams(created, name, { realms: changed }), name, server, blueprints);
 }

@@ -3,7 +3,7 @@ import { originalNameOf } from '../spec/original-names.js';
 import type { Spec } from '../spec/spec.js';
 import { keycloakIssuer } from './keycloak-issuer.js';
 import { knownService, type LoginUse, loginServices, loginUses } from './login-uses.js';
-import { paramsOf, storedName, withCertificate, withNeed, withParams } from './spec-edits.js';
+import { paramsOf, withCertificate, withNeed, withParams, withSecret } from './spec-edits.js';
 
 /**
  * The spec with what its logins imply, or the same object if it has none: the secrets of each `oauth2-proxy` in
@@ -15,18 +15,16 @@ export function withLogins(spec: Spec, blueprints: BlueprintSet): Spec {
   const uses = loginUses(spec, blueprints);
   return proxies.reduce((before, [name]) => {
     const own = uses.filter(({ service }) => service === name);
-    const complete = withClient(withSecret(before, name, 'cookieSecret', 'cookie'), name, own, blueprints);
+    const complete = withClient(
+      withSecret(before, name, 'cookieSecret', 'oauth2-cookie'),
+      name,
+      own,
+      blueprints,
+    );
     const balancers = new Set(own.map(({ balancer }) => balancer));
     // A route refuses until its login runs.
     return [...balancers].reduce((next, balancer) => withNeed(next, balancer, name, blueprints), complete);
   }, spec);
-}
-
-function withSecret(spec: Spec, name: string, parameter: string, suffix: string): Spec {
-  if (paramsOf(spec, name)[parameter]) return spec;
-  const secret = storedName(originalNameOf(spec, name), `oauth2-${suffix}`);
-  const create = { ...spec.create, secrets: [...new Set([...(spec.create?.secrets ?? []), secret])] };
-  return withParams({ ...spec, create }, name, { [parameter]: { secret } });
 }
 
 /** Nodes only get the cluster's CA together with a certificate. Keycloak's public one would bring its key along. */
@@ -43,7 +41,7 @@ function withClient(spec: Spec, name: string, uses: readonly LoginUse[], bluepri
   const issuer = keycloakIssuer(publicUrl, realm);
   const base = `${issuer}/protocol/openid-connect`;
   const clientId = `shoal-login-${originalNameOf(spec, name)}`;
-  const complete = withParams(withCa(withSecret(spec, name, 'clientSecret', 'client'), name), name, {
+  const complete = withParams(withCa(withSecret(spec, name, 'clientSecret', 'oauth2-client'), name), name, {
     issuer,
     clientId,
     scopes: [],

@@ -26,6 +26,14 @@ export function withParams(spec: Spec, name: string, more: Params): Spec {
   return withService(spec, name, { params: { ...paramsOf(spec, name), ...more } });
 }
 
+/** The spec in which a parameter of a service is a created secret, unless it has a value. */
+export function withSecret(spec: Spec, name: string, parameter: string, suffix: string): Spec {
+  if (paramsOf(spec, name)[parameter]) return spec;
+  const secret = storedName(originalNameOf(spec, name), suffix);
+  const create = { ...spec.create, secrets: [...new Set([...(spec.create?.secrets ?? []), secret])] };
+  return withParams({ ...spec, create }, name, { [parameter]: { secret } });
+}
+
 /** The spec in which the parameter `certificate` of a service is a new one from the cluster's CA. */
 export function withCertificate(spec: Spec, name: string, suffix: string, host: string): Spec {
   const certificate = storedName(originalNameOf(spec, name), suffix);
