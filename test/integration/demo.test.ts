@@ -211,13 +211,12 @@ test('a demo with the service on this machine: start, stop and start again', asy
       t.equal((await api.request('GET', `${base}/${path}`)).status, 200, path);
     for (const path of ['tasks', 'services/web/task-runs', 'settings/alerts', 'git', 'secret-recipient'])
       t.equal((await api.request('GET', `${base}/${path}`)).status, 200, path);
-    for (const path of ['blueprint-updates', 'safer-defaults', 'nodes/node-3/drain'])
+    for (const path of ['blueprint-updates', 'safer-defaults', 'nodes/node-3/drain', 'backups'])
       t.equal((await api.request('GET', `${base}/${path}`)).status, 200, path);
-    // The demo has no place for backups, no Git source, and no staged packages.
+    // The demo has no Git source, and no staged packages.
     const refused = {
       'additions/1': 404,
       'additions/1/output?name=web': 404,
-      backups: 412,
       'git/patch': 404,
       'certificates/inner/order/watch': 404,
       'signing-keys/inner': 404,
