@@ -15,8 +15,9 @@ from judge import Refused, digest
 NAME = "shoal:directory"
 PROVIDER = "org.keycloak.storage.UserStorageProvider"
 MAPPER = "org.keycloak.storage.ldap.mappers.LDAPStorageMapper"
-# The realm's attribute with a digest of the parameter `directory`, and the names in its `settings`.
+# The realm's attribute with digests of the parameter `directory` and of the URLs, and the names in its `settings`.
 RECORD = "shoal.directory"
+LOGIN = ("connectionUrl", "connectionTimeout", "useTruststoreSpi", "authType", "bindDn", "bindCredential")
 
 
 def enabled_users(directory: Settings, urls: str) -> str | None:
@@ -47,39 +48,70 @@ def put(admin: Admin, realm: str, component: Settings, settings: Settings) -> st
 
 
 def apply(admin: Admin, realm: str, directory: Settings | None, urls: str, is_changed: bool) -> None:
-    """
-    `is_changed`: since this node last did this. Otherwise it only repairs what its own revision has set.
-    Without a directory, the provider is only disabled. Deleting it would delete what its users set up.
-    """
+    """`is_changed`: since this node last did this. Otherwise it only repairs what its own revision has set."""
     live = admin.call("GET", f"/{realm}")
     record = json.loads(live.get("attributes", {}).get(RECORD, "{}"))
     if not is_changed and record.get("digest") != digest(directory):
         return
     new = {"name": NAME, "providerId": "ldap", "providerType": PROVIDER, "parentId": live["id"]}
     component = components(admin, realm, live["id"], PROVIDER).get(NAME, new)
-    present = {key: "".join(values) for key, values in component.get("config", {}).items()}
-    brokers = admin.call("GET", f"/{realm}/identity-provider/instances?briefRepresentation=true")
-    admits_strangers = live["registrationAllowed"] or any(one["enabled"] for one in brokers)
-    settings: Settings = {"enabled": False, "syncRegistrations": False}
     if directory:
+        present = {key: "".join(values) for key, values in component.get("config", {}).items()}
         settings = dict.fromkeys(record.get("settings", []), "")
-        settings |= directory_settings.provider(directory, urls, admits_strangers)
+        settings |= directory_settings.provider(directory, urls, admits_strangers(admin, live))
         settings[FILTER] = directory_settings.user_filter(
             settings.get(FILTER), present.get(FILTER, ""), enabled_users(directory, urls)
         )
-    if present and not is_changed and settings.get("bindDn") == present.get("bindDn"):
-        # Keycloak masks the one, and nodes can see the other differently.
-        del settings["bindCredential"], settings["connectionUrl"]
-    adds_people = directory_settings.text(settings["syncRegistrations"]) == "true"
-    if adds_people != (present.get("syncRegistrations") == "true"):
-        let_people_edit_mail(admin, realm, not adds_people)
-    if directory or present:
-        parent = put(admin, realm, component, settings)
-    if directory:
+        if present and not is_changed and is_login_intact(admin, realm, component, settings, record):
+            # Keycloak masks the one, and nodes can see the other differently.
+            settings |= {key: present[key] for key in ("bindCredential", "connectionUrl")}
+        parent = put_provider(admin, realm, component, settings)
         put_mappers(admin, realm, parent, directory_settings.mappers(directory, settings))
-    put_claims(admin, realm, (directory or {}).get("claims", {}))
-    names = sorted((directory or {}).get("settings", {}))
-    realms.set_attribute(admin, realm, RECORD, {"digest": digest(directory), "settings": names})
+        put_claims(admin, realm, directory.get("claims", {}))
+        record = {"settings": sorted(directory.get("settings", {})), "urls": digest(settings["connectionUrl"])}
+    else:
+        # Deleting the provider would delete what its users set up.
+        if "id" in component:
+            put_provider(admin, realm, component, {"enabled": False, "syncRegistrations": False})
+        put_claims(admin, realm, [])
+        record = {}
+    record["digest"] = digest(directory)
+    if record != json.loads(live.get("attributes", {}).get(RECORD, "{}")):
+        realms.set_attribute(admin, realm, RECORD, record)
+
+
+def admits_strangers(admin: Admin, live: dict[str, Any]) -> bool:
+    brokers = admin.call("GET", f"/{live['realm']}/identity-provider/instances?briefRepresentation=true")
+    return live["registrationAllowed"] or any(one["enabled"] for one in brokers)
+
+
+def is_login_intact(admin: Admin, realm: str, component: Settings, settings: Settings, record: Settings) -> bool:
+    """Whether nobody has edited how the provider reaches its directory. While that is down, nobody can tell."""
+    stored = {key: "".join(component["config"].get(key, [])) for key in LOGIN}
+    if digest(stored["connectionUrl"]) != record.get("urls") or stored["bindDn"] != settings["bindDn"]:
+        return False
+    if not stored["bindCredential"]:
+        return False
+    # With the provider's ID, Keycloak puts its password in place of the mask.
+    if login_failure(admin, realm, stored | {"componentId": component["id"]}) is None:
+        return True
+    return login_failure(admin, realm, settings) is not None
+
+
+def login_failure(admin: Admin, realm: str, settings: Settings) -> str | None:
+    test = {key: directory_settings.text(settings[key]) for key in (*LOGIN, "componentId") if key in settings}
+    try:
+        admin.call("POST", f"/{realm}/testLDAPConnection", test | {"action": "testAuthentication"})
+        return None
+    except Refused as refusal:
+        return str(refusal).rpartition(": ")[2]
+
+
+def put_provider(admin: Admin, realm: str, component: Settings, settings: Settings) -> str:
+    adds_people = directory_settings.text(settings["syncRegistrations"]) == "true"
+    if adds_people != (component.get("config", {}).get("syncRegistrations") == ["true"]):
+        let_people_edit_mail(admin, realm, not adds_people)
+    return put(admin, realm, component, settings)
 
 
 def put_mappers(admin: Admin, realm: str, parent: str, wanted: dict[str, tuple[str, Settings]]) -> None:
@@ -126,13 +158,7 @@ def problem(admin: Admin, realm: str, directory: Settings, urls: str) -> str | N
     service = directory.get("service")
     if not urls:
         return f"realm {realm}: no node runs its directory {service}"
-    settings = directory_settings.provider(directory, urls, False)
-    keys = ("connectionUrl", "connectionTimeout", "useTruststoreSpi", "authType", "bindDn", "bindCredential")
-    test = {key: directory_settings.text(settings[key]) for key in keys} | {"action": "testAuthentication"}
-    try:
-        admin.call("POST", f"/{realm}/testLDAPConnection", test)
-    except Refused as refusal:
-        cause = str(refusal).rpartition(": ")[2]
+    if cause := login_failure(admin, realm, directory_settings.provider(directory, urls, False)):
         advice = f"Check that {service} runs, and that its readerPassword is the realm's directory.password"
         advice = advice if service else "Check its url, bindDn, password and certificate"
         return f"realm {realm} can't log in at its directory ({cause}). {advice}"

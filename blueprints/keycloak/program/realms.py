@@ -7,6 +7,7 @@ from urllib.parse import quote
 
 import compare
 import factory_settings
+import identity_providers
 import safeguards
 import take_back
 from admin import Admin
@@ -84,6 +85,7 @@ def create(admin: Admin, realm: dict[str, Any], record: dict[str, Any] | None = 
 
 def apply(admin: Admin, name: str, wanted: dict[str, Any], overwrite: bool, settings: dict[str, Any]) -> bool:
     """Returns whether it created the realm."""
+    wanted = identity_providers.marked(wanted)
     if admin.call("GET", f"/{name}", allowed=404) is None:
         create(admin, {"enabled": True} | wanted | {"realm": name}, compare.first_record(wanted))
     found = compared(admin, name, wanted)
@@ -95,6 +97,7 @@ def apply(admin: Admin, name: str, wanted: dict[str, Any], overwrite: bool, sett
         add(admin, name, compare.additions(wanted, found.record), [client for client in wanted.get("clients", []) if client["clientId"] in created])
         update(admin, name, wanted, found, changes + removed)
         complete_saml_clients(admin, name, wanted)
+        identity_providers.apply(admin, name, wanted)
     except Refused as refusal:
         failure = refusal
     after = compared(admin, name, wanted).live

@@ -345,6 +345,19 @@ class Realms(unittest.TestCase):
         self.apply(FIRST)
         self.assertEqual([self.client("app")[key] for key in ("enabled", "secret")], [True, "one"])
 
+    def test_a_removed_identity_provider_is_disabled_until_it_returns(self):
+        def enabled():
+            return {one["alias"]: one["enabled"] for one in self.live("/identity-provider/instances")}
+
+        self.apply(FIRST)
+        api.call("POST", f"/{self.name}/identity-provider/instances", provider("theirs"))
+        whole = joined(FIRST, {"identityProviders": [provider("two"), provider("theirs")]})
+        self.apply(whole)
+        self.apply({})
+        self.assertEqual(enabled(), {"one": False, "two": False, "theirs": True})
+        self.apply(whole)
+        self.assertEqual(enabled(), {"one": True, "two": True, "theirs": True})
+
     def test_a_realm_that_leaves_the_spec_keeps_only_its_users(self):
         self.apply(FIRST | {"registrationAllowed": True})
         provide.provide(SETTINGS, self.wanted({}) | {"realms": {}})

@@ -1,4 +1,4 @@
-import { kindOf, type Params, resolveEachLayer } from '@shoal/common';
+import { adminAccessOf, type Params } from '@shoal/common';
 import type { RevisionContent } from '../../records/manifests/manifests.js';
 
 export type Content = Pick<RevisionContent, 'spec' | 'blueprints'>;
@@ -17,13 +17,12 @@ export function identityServers(
   wanted: Content,
   services: readonly string[],
 ): IdentityServer[] {
-  const byOriginal = ({ spec, blueprints }: Content) =>
-    Object.entries(spec.services).flatMap(([name, service]) => {
-      const blueprint = blueprints.get(service.blueprint);
-      const [layer] =
-        blueprint && kindOf(blueprint) === 'identity-server' ? resolveEachLayer(blueprint, service) : [];
-      return layer ? { name, original: service.originalName ?? name, params: layer.params } : [];
-    });
+  const byOriginal = (content: Content) =>
+    adminAccessOf(content).map(({ service: name, params }) => ({
+      name,
+      original: content.spec.services[name]?.originalName ?? name,
+      params,
+    }));
   const old = running ? byOriginal(running) : [];
   return byOriginal(wanted)
     .filter(({ name }) => services.includes(name))

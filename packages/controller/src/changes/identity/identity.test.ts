@@ -47,12 +47,13 @@ t.test('the plan says what is taken back, and what stays', async (t) => {
     registrationAllowed: true,
     smtpServer: { host: 'a', port: 25 },
     users: [{ username: 'ann' }],
+    identityProviders: [{ alias: 'github' }],
     clients: [{ clientId: 'old' }, { clientId: 'app', name: 'App', protocolMappers: [{ name: 'groups' }] }],
   };
   const after = { smtpServer: { host: 'b' }, clients: [{ clientId: 'app' }] };
   const text =
     'id, realm staff: Reset: registrationAllowed, smtpServer.port, name of app. Clients to disable: old. ' +
-    'Mappers to delete: groups of app. Left in Keycloak: users (ann).';
+    'Identity providers to disable: github. Mappers to delete: groups of app. Left in Keycloak: users (ann).';
   t.match(realmWarnings(change(realm(before), realm(after))), [text]);
   t.match(realmWarnings(change(realm(JSON.stringify(before)), realm(after))), [text]);
   t.same(realmWarnings(change(realm({ clients: after.clients }), realm(before))), []);

@@ -4,7 +4,9 @@ import type { IdentityServer } from './identity-servers.js';
 type Part = Readonly<Record<string, unknown>>;
 
 /** Lists whose entries stay in Keycloak, with the key that names an entry. */
-const kept = { users: 'username', groups: 'name', identityProviders: 'alias' } as const;
+const kept = { users: 'username', groups: 'name' } as const;
+/** Lists whose entries are disabled. */
+const disabled = ['clients', 'identityProviders'];
 /** They stay too. Keycloak only reads most of them when it creates a realm. */
 const keptSections =
   /^(roles|components|defaultRole|localizationTexts|organizations|requiredActions|federatedUsers|authenticat\w+|identityProviderMappers|\w*[sS]cope(s|Mappings))$/;
@@ -43,7 +45,9 @@ function describe(before: Part, after: Part): string[] {
   const staying = named(after['clients'], 'clientId');
   const [paths, mappers]: [string[], string[]] = [removedPaths(before, after), []];
   const sections = paths.filter((path) => keptSections.test(path.split('.')[0] ?? ''));
-  const settings = paths.filter((path) => !sections.includes(path) && !(path in kept) && path !== 'clients');
+  const settings = paths.filter(
+    (path) => !sections.includes(path) && !(path in kept) && !disabled.includes(path),
+  );
   for (const [id, { protocolMappers, secret: _, ...client }] of named(before['clients'], 'clientId')) {
     const next = staying.get(id);
     if (next === undefined) continue;
@@ -59,6 +63,10 @@ function describe(before: Part, after: Part): string[] {
   const clauses: [string, string[]][] = [
     ['Reset', settings],
     ['Clients to disable', missing(before['clients'], after['clients'], 'clientId')],
+    [
+      'Identity providers to disable',
+      missing(before['identityProviders'], after['identityProviders'], 'alias'),
+    ],
     ['Mappers to delete', mappers],
     ['Left in Keycloak', [...entries, ...sections]],
   ];

@@ -224,6 +224,14 @@ t.test('an edited filter admits no disabled person, and is repaired', async (t) 
   );
 });
 
+t.test('an edited address or password of the directory is repaired', async (t) => {
+  for (const edit of [{ bindCredential: ['wrong'] }, { connectionUrl: ['ldaps://127.0.0.1:1'] }]) {
+    const [found] = await admin('GET', '/staff/components?name=shoal:directory');
+    await admin('PUT', `/staff/components/${found.id}`, { ...found, config: { ...found.config, ...edit } });
+    t.ok(await until('the repair', () => works('kim')));
+  }
+});
+
 t.test('a help desk adds, disables, enables and unlocks people', async (t) => {
   const ann = { username: 'ann', enabled: true, firstName: 'Ann', lastName: 'Lee', email: 'ann@example.org' };
   await admin('POST', '/staff/users', ann);
