@@ -1,6 +1,7 @@
 // What plans and the status say about `adminNetworks`.
 
 import { isDeepStrictEqual } from 'node:util';
+import { memoizeByIdentity } from '../../base/memoize.js';
 import { listed } from '../../base/text/listed.js';
 import type { SpecContent } from '../blueprint/blueprint-set.js';
 import { kindOf } from '../blueprint/kind.js';
@@ -77,20 +78,21 @@ export function adminAccessChanges(running: SpecContent | undefined, next: SpecC
 }
 
 /** Where `adminNetworks` can't be enforced, or does more than it should. `content` has what it implies. */
-export function adminAccessWarnings(content: SpecContent): RuleBypass[] {
-  return adminAccessOf(content).flatMap((access) => {
-    const { service, networks } = access;
-    if (networks === undefined) return [];
-    const open = openWays(access, content).map(
-      ([way, remedy]) =>
-        `Shoal can't enforce adminNetworks of ${service} ${way}. ${remedy}. To accept that, set "adminNetworks: [all]"`,
-    );
-    const effects = adminEntrances(access, content)
-      .filter(limitsAdmins)
-      .flatMap((one) => sideEffects(service, one));
-    return [...new Set([...open, ...effects])].map((text) => ({ service, text }));
-  });
-}
+export const adminAccessWarnings: (content: SpecContent) => readonly RuleBypass[] = memoizeByIdentity(
+  (content) =>
+    adminAccessOf(content).flatMap((access) => {
+      const { service, networks } = access;
+      if (networks === undefined) return [];
+      const open = openWays(access, content).map(
+        ([way, remedy]) =>
+          `Shoal can't enforce adminNetworks of ${service} ${way}. ${remedy}. To accept that, set "adminNetworks: [all]"`,
+      );
+      const effects = adminEntrances(access, content)
+        .filter(limitsAdmins)
+        .flatMap((one) => sideEffects(service, one));
+      return [...new Set([...open, ...effects])].map((text) => ({ service, text }));
+    }),
+);
 
 function openWays(access: AdminAccess, content: SpecContent): (readonly [way: string, remedy: string])[] {
   const { service, params } = access;

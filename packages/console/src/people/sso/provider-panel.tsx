@@ -1,4 +1,5 @@
 import type { Role, Scope, SettingValues } from '@shoal/common';
+import { callbackPath } from '@shoal/common/recipes';
 import { scopeText } from '@shoal/common/scope';
 import type { JSX } from 'preact';
 import { DialogButton } from '../../ui/dialog-button.js';
@@ -133,7 +134,7 @@ export function ProviderPanel({
           <p class="muted">It must be confidential, with the authorization code flow and refresh tokens.</p>
           <FactList
             facts={[
-              ['Redirect URI', <code key="login">{consoleUrl}/api/v1/sso/callback</code>],
+              ['Redirect URI', <code key="login">{consoleUrl + callbackPath}</code>],
               ['After logout', <code key="logout">{consoleUrl}/</code>],
             ]}
           />
