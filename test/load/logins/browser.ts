@@ -41,7 +41,9 @@ export class Browser {
       headers: { host, cookie, 'content-type': 'application/x-www-form-urlencoded' },
       signal: AbortSignal.timeout(timeoutMs),
     }).end(form && new URLSearchParams(form).toString());
-    const [answer] = (await once(sent, 'response')) as [IncomingMessage];
+    const [answer] = (await once(sent, 'response').catch((error: Error) => {
+      throw new Error(`${sent.method} ${sent.path.split('?')[0]}: ${error.message}`);
+    })) as [IncomingMessage];
     for (const [pair = ''] of (answer.headers['set-cookie'] ?? []).map((line) => line.split(';')))
       this.#cookies.set(pair.split('=')[0] ?? '', pair);
     return {

@@ -283,7 +283,7 @@ t.test('a list of networks closes the administration, after naming whom it locks
 
   const [pid, logins] = [await node.mainPid('keycloak-id'), await identity.startLogins({ perSecond: 1 })];
   await identity.apply(onlyNodes);
-  t.equal((await logins.stop()).failed, 0);
+  t.same((await logins.stop()).reasons, {});
   t.equal(await node.mainPid('keycloak-id'), pid);
   t.equal((await logIn(controller)).status, '403');
   t.equal((await visit(controller, '/admin/master/console/')).status, '403');
