@@ -33,6 +33,8 @@ export class Browser {
     const { host, ca } = this.#options;
     context ??= createSecureContext({ ca });
     const socket = connect({ socket: await this.#connect(), servername: host, secureContext: context });
+    // If the server's part of the handshake has already arrived, Node.js 26 would fail the request with "socket hang up".
+    await once(socket, 'secureConnect', { signal: AbortSignal.timeout(timeoutMs) });
     const cookie = [...this.#cookies.values()].join('; ');
     const sent = request({
       createConnection: () => socket,
