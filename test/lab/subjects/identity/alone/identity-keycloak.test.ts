@@ -34,7 +34,7 @@ token = json.loads(send("/realms/master/protocol/openid-connect/token", data=for
 headers = {"Authorization": "Bearer " + token, "Content-Type": "application/json"}
 print(send("/admin/realms" + path, method=method, headers=headers, data=None if body == "null" else body.encode()).decode())`;
   const words = [`https://${node.address}:8443`, 'old password', method, path, JSON.stringify(body)];
-  return (await node.exec(['python3', '-c', program, ...words])).stdout;
+  return (await node.exec(['python3', '-c', program, ...words], { timeoutMs: 300_000 })).stdout;
 }
 
 const staffClients = Array.from({ length: 100 }, (_, index) => ({
@@ -259,6 +259,8 @@ async function visit(from: Host, path: string, ...more: string[]): Promise<{ sta
   const { stdout } = await from.exec([
     'curl',
     '-s',
+    // With HTTP/2, HAProxy resets a stream that it refuses before its body has come, and curl drops the answer.
+    '--http1.1',
     '-w',
     '%{http_code}',
     ...route,
