@@ -255,7 +255,7 @@ export class Host {
 
   /** Installs packages, from the host's own repository or by path (`/opt/shoal/shoal_0.1.0_amd64.deb`). */
   async install(...packages: string[]): Promise<CommandResult> {
-    return await this.exec(['apt-get', '-q', '-y', 'install', ...packages], { timeoutMs: 120_000 });
+    return await this.exec(['apt-get', '-q', '-y', 'install', ...packages], { timeoutMs: 600_000 });
   }
 
   async #store(path: string, mode: number, input: NonNullable<CommandOptions['input']>): Promise<void> {
