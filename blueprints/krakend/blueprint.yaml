@@ -31,8 +31,10 @@ parameters:
       properties:
         path:
           type: string
-          pattern: '^(?!/__)(?=/)[^*?&%]*(/\*)?$'
-          expected: a path such as /users/{id} that has no ?, & or %, and doesn't begin with /__
+          pattern: '^(?!/__)(?=/)[^*?&%]*$'
+          expected: &path >-
+            a path such as /users/{id} that has no ?, & or %, and doesn't begin with /__. Only KrakenD Enterprise has the
+            wildcard *
           description: Path that clients request. A placeholder such as {id} matches one segment
         method:
           type: string
@@ -72,8 +74,10 @@ parameters:
                 description: "HTTP method of the call to the backend. Default: the endpoint's method"
               encoding:
                 type: string
-                enum: [json, safejson, fast-json, xml, rss, string, no-op, yaml]
-                description: "Format of the backend's response. Default: json"
+                enum: [json, safejson, xml, rss, string, no-op]
+                description: >-
+                  Format of the backend's response. json (default) must be an object, and safejson can be any JSON. Only
+                  no-op passes on a status other than 200 and 201
               group:
                 type: string
                 description: Key under which this backend's response is nested in the merged response
@@ -91,6 +95,11 @@ parameters:
                 description: Maximum number of calls per second to this backend, from all gateways together
               extra:
                 type: object
+                # The Community Edition ignores these, which leaves an endpoint open, or without its limit.
+                propertyNames: &community
+                  not:
+                    pattern: "^(ai/.*|auth/(api-keys|aws-sigv4|basic|gcp|ntlm)|backend/(conditional|grpc|soap|static-filesystem)|governance/.*|grpc|modifier/(body-generator|jmespath|request-body-.*|response-body.*|response-headers)|qos/circuit-breaker/http|qos/ratelimit/(router/redis|service.*|tiered)|security/policies|server/.*|validation/response-json-schema|websocket|workflow)$"
+                  expected: a setting of KrakenD's Community Edition, which would ignore this one of KrakenD Enterprise
                 description: Additional KrakenD settings for the backend's extra_config
         timeout:
           type: string
@@ -108,11 +117,9 @@ parameters:
           description: >-
             Format of the response to the client. no-op passes the backend's response on unchanged. Default: json
         inputHeaders:
-          {
-            type: array,
-            items: { type: string },
-            description: Headers that are passed on to backends; none are by default,
-          }
+          type: array
+          items: { type: string }
+          description: Headers that are passed on to backends, besides the Content-Type and Content-Length of a body
         inputQueryStrings:
           {
             type: array,
@@ -148,6 +155,7 @@ parameters:
               description: Name of the header or path parameter that identifies a client
         extra:
           type: object
+          propertyNames: *community
           description: Additional KrakenD settings for the endpoint's extra_config
   service:
     type: string
@@ -225,6 +233,7 @@ parameters:
                   expected: "`input_query_strings`, its name since KrakenD 2",
                 }
           properties:
+            endpoint: { not: { type: string, pattern: '\*' }, expected: *path }
             backend: &backends
               type: array
               items:
@@ -235,10 +244,14 @@ parameters:
                     - { not: { const: whitelist }, expected: "`allow`, its name since KrakenD 2" }
                 properties:
                   host: *host
+                  encoding:
+                    not: { enum: [yaml, fast-json] }
+                    expected: an encoding of KrakenD's Community Edition, which would read this one as json
                   extra_config: &extra
                     type: object
                     propertyNames:
                       allOf:
+                        - *community
                         - {
                             not: { const: github.com/devopsfaith/krakend-ratelimit/juju/router },
                             expected: "`qos/ratelimit/router`, its name since KrakenD 2",
@@ -268,6 +281,7 @@ parameters:
         type: object
         propertyNames:
           allOf:
+            - *community
             - {
                 not: { const: github_com/luraproject/lura/router/gin },
                 expected: "`router`, its name since KrakenD 2",
@@ -480,11 +494,29 @@ steps:
     system: true
     when: supervisor == 'systemd'
   #include shared/systemd/own-unit-steps.yaml name="krakend"
+  # The package brings rsyslog, which would copy each access line into a file without a size limit.
+  - { id: syslog-directory, type: directory, path: /etc/rsyslog.d, when: supervisor == 'systemd' }
+  - id: syslog-rule
+    type: file
+    path: &rule /etc/rsyslog.d/10-shoal-{{ service.name }}.conf
+    content: |
+      :programname, isequal, "krakend" stop
+    when: supervisor == 'systemd'
+  - id: syslog
+    type: exec
+    check: [cmp, -s, *rule, &loaded "{{ service.directory }}/syslog-rule"]
+    command:
+      - sh
+      - -c
+      - 'if systemctl is-active --quiet rsyslog; then systemctl restart rsyslog; fi && cp "$0" "$1"'
+      - *rule
+      - *loaded
+    when: supervisor == 'systemd'
   - id: package
     type: package
     name: krakend
     version: "{{ params.version }}"
-    minVersion: "2"
+    minVersion: "2.13"
     belowVersion: "3"
     hint: Add KrakenD's repository https://repo.krakend.io/apt to the host, or add its .deb file with "shoal package add"
     when: supervisor == 'systemd'

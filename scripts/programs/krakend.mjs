@@ -50,7 +50,7 @@ function repository(directory, programs) {
   if (existsSync(stamp) && readFileSync(stamp, 'utf8') === programs.join()) return;
   rmSync(directory, { recursive: true, force: true });
   mkdirSync(directory, { recursive: true });
-  for (const [index, version] of versions.entries()) debian(directory, `${version}-1`, programs[index]);
+  for (const [index, version] of versions.entries()) debian(directory, `${version}-0`, programs[index]);
   const index = execFileSync('dpkg-scanpackages', ['-m', '.'], {
     cwd: directory,
     stdio: ['ignore', 'pipe', 'ignore'],
@@ -59,7 +59,7 @@ function repository(directory, programs) {
   writeFileSync(stamp, programs.join());
 }
 
-/** A package like the vendor's: the program, its unit, its user; nothing is started by installing it. */
+/** A package like the vendor's: the program, its unit, the user that owns it; nothing is started by installing it. */
 function debian(directory, version, program) {
   const tree = join(directory, 'tree');
   for (const folder of ['DEBIAN', 'usr/bin', 'lib/systemd/system', 'etc/krakend']) {
@@ -78,6 +78,7 @@ Description: API gateway, or what stands for it in tests
 set -e
 getent passwd krakend > /dev/null || adduser --system --no-create-home --shell /bin/false --quiet krakend
 `,
+    'DEBIAN/postinst': '#!/bin/sh\nchown krakend /usr/bin/krakend\n',
     'lib/systemd/system/krakend.service': `[Unit]
 Description=KrakenD API gateway
 After=network.target
@@ -92,7 +93,7 @@ WantedBy=multi-user.target
 `,
   };
   for (const [name, text] of Object.entries(files)) {
-    writeFileSync(join(tree, name), text, { mode: name.endsWith('preinst') ? 0o755 : 0o644 });
+    writeFileSync(join(tree, name), text, { mode: name.endsWith('inst') ? 0o755 : 0o644 });
   }
   const deb = join(directory, `krakend_${version}_amd64.deb`);
   execFileSync('dpkg-deb', ['--root-owner-group', '-Zgzip', '--build', tree, deb], { stdio: 'ignore' });

@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { writeFileSync } from 'node:fs';
 import { createServer, get, type IncomingMessage } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import { join } from 'node:path';
+import { basename, dirname, join } from 'node:path';
 import { installed, needs } from '@shoal/common/testing/needs';
 import { until } from '@shoal/common/testing/until';
 import t, { type Test } from 'tap';
@@ -82,11 +82,15 @@ async function healthy(port: number): Promise<void> {
   await until('the gateway is healthy', answers);
 }
 
-/** A backend that answers /slow after `delay`, /bad with 500, and everything else immediately. */
+/** A backend that answers /slow after `delay`, and everything else immediately. */
 async function backend(t: Test, delay: number): Promise<string> {
   const server = createServer((request, response) => {
-    if (request.url === '/bad') response.statusCode = 500;
-    const answer = () => response.setHeader('Content-Type', 'application/json').end('{"a":1}');
+    const statuses: Record<string, number> = { '/bad': 500, '/missing': 404, '/moved': 302 };
+    response.writeHead(statuses[request.url ?? ''] ?? 200, {
+      'Content-Type': 'application/json',
+      Location: '/',
+    });
+    const answer = () => response.end(request.url === '/list' ? '[1]' : '{"a":1}');
     if (request.url === '/slow') setTimeout(answer, delay).unref();
     else answer();
   });
@@ -182,6 +186,27 @@ t.test('SIGTERM refuses new connections and finishes the requests in progress', 
   );
   t.equal((await slow).statusCode, 200);
   t.equal(await gateway.ended, 0);
+});
+
+t.test("only no-op passes on a backend's errors, and no encoding its redirects", { skip }, async (t) => {
+  const host = await backend(t, 0);
+  const encoded = (path: string, encoding: string) => ({
+    endpoint: `${path}/${encoding}`,
+    ...(encoding === 'no-op' && { output_encoding: encoding }),
+    backend: [{ host: [host], url_pattern: path, encoding }],
+  });
+  const expected = {
+    '/missing/json': 500,
+    '/missing/no-op': 404,
+    '/list/json': 500,
+    '/list/safejson': 200,
+    '/moved/no-op': 200,
+  };
+  const endpoints = Object.keys(expected).map((path) => encoded(dirname(path), basename(path)));
+  run(t, file(t, { version: 3, port: 18599, endpoints }));
+  await healthy(18599);
+  for (const [path, status] of Object.entries(expected))
+    t.equal((await ask(`http://${address}:18599${path}`)).statusCode, status, path);
 });
 
 t.test('max_shutdown_wait_time limits that time', { skip }, async (t) => {

@@ -48,6 +48,7 @@ type endpoint struct {
 type backend struct {
 	Host       []string `json:"host"`
 	URLPattern string   `json:"url_pattern"`
+	Encoding   string   `json:"encoding"`
 }
 
 type duration struct{ time.Duration }
@@ -83,7 +84,7 @@ func parse(path string) (*configuration, error) {
 }
 
 func (config *configuration) complete(e *endpoint) error {
-	if !strings.HasPrefix(e.Endpoint, "/") || strings.HasPrefix(e.Endpoint, "/__") {
+	if !strings.HasPrefix(e.Endpoint, "/") || strings.HasPrefix(e.Endpoint, "/__") || strings.Contains(e.Endpoint, "*") {
 		return fmt.Errorf("ignoring the '%s %s' endpoint, due to an invalid path", e.Method, e.Endpoint)
 	}
 	if e.Method == "" {

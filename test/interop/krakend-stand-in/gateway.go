@@ -8,6 +8,7 @@ import (
 	"net"
 	"net/http"
 	"net/url"
+	"strconv"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -155,7 +156,10 @@ func (g *gateway) route(w http.ResponseWriter, request *http.Request, r *route) 
 	defer cancel()
 	merged := map[string]any{}
 	for _, b := range r.endpoint.Backend {
-		body, err := g.call(context, r, b, request)
+		status, body, err := g.call(context, r, b, request)
+		if err == nil && r.endpoint.Output != "no-op" {
+			err = decode(status, body, b.Encoding, merged)
+		}
 		if err != nil {
 			atomic.AddInt64(&r.calls[1], 1)
 			g.log("ERROR", "[ENDPOINT: "+r.endpoint.Endpoint+"] "+err.Error())
@@ -165,10 +169,10 @@ func (g *gateway) route(w http.ResponseWriter, request *http.Request, r *route) 
 		}
 		atomic.AddInt64(&r.calls[0], 1)
 		if r.endpoint.Output == "no-op" || r.endpoint.Output == "string" {
+			w.WriteHeader(status)
 			w.Write(body)
-			return 200, ""
+			return status, ""
 		}
-		json.Unmarshal(body, &merged)
 	}
 	w.Header().Set("X-Krakend-Completed", "true")
 	return reply(w, 200, merged), ""
@@ -188,7 +192,7 @@ func passed(names []string, given url.Values) url.Values {
 	return query
 }
 
-func (g *gateway) call(ctx context.Context, r *route, b backend, incoming *http.Request) ([]byte, error) {
+func (g *gateway) call(ctx context.Context, r *route, b backend, incoming *http.Request) (int, []byte, error) {
 	host := b.Host[atomic.AddUint64(&r.turn, 1)%uint64(len(b.Host))]
 	if !strings.Contains(host, "://") {
 		host = "http://" + host
@@ -196,24 +200,40 @@ func (g *gateway) call(ctx context.Context, r *route, b backend, incoming *http.
 	pairs, _ := parameters(r.endpoint.Endpoint, incoming.URL.Path)
 	target, err := url.Parse(host + strings.NewReplacer(pairs...).Replace(b.URLPattern))
 	if err != nil {
-		return nil, err
+		return 0, nil, err
 	}
 	target.RawQuery = passed(r.endpoint.Query, incoming.URL.Query()).Encode()
 	request, err := http.NewRequestWithContext(ctx, r.endpoint.Method, target.String(), incoming.Body)
 	if err != nil {
-		return nil, err
+		return 0, nil, err
 	}
 	request.Header = http.Header(passed(r.endpoint.Headers, url.Values(incoming.Header)))
+	request.ContentLength, _ = strconv.ParseInt(request.Header.Get("Content-Length"), 10, 64)
+	// As KrakenD's client, this one follows redirects.
 	response, err := g.client.Do(request)
 	if err != nil {
-		return nil, err
+		return 0, nil, err
 	}
 	defer response.Body.Close()
 	body, err := io.ReadAll(io.LimitReader(response.Body, 1<<20))
-	if response.StatusCode != 200 && response.StatusCode != 201 {
-		return nil, fmt.Errorf("invalid status code")
+	return response.StatusCode, body, err
+}
+
+// decode adds a backend's response to the merged one. KrakenD reads an unknown encoding as JSON.
+func decode(status int, body []byte, encoding string, merged map[string]any) error {
+	if status != 200 && status != 201 {
+		return fmt.Errorf("invalid status code")
 	}
-	return body, err
+	var list []any
+	if encoding == "safejson" && json.Unmarshal(body, &list) == nil {
+		merged["collection"] = list
+		return nil
+	}
+	if encoding == "string" {
+		merged["content"] = string(body)
+		return nil
+	}
+	return json.Unmarshal(body, &merged)
 }
 
 func reply(w http.ResponseWriter, status int, value any) int {

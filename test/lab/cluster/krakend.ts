@@ -7,7 +7,7 @@ const directory = join(repository, 'out', 'krakend', 'packages');
 const mount = '/opt/krakend-packages';
 
 /** The versions of the Debian package `krakend` that hosts can have, older first. */
-export const krakendVersions = ['2.13.7-1', '2.13.8-1'] as const;
+export const krakendVersions = ['2.13.7-0', '2.13.8-0'] as const;
 
 /** The packages of KrakenD or its substitute. */
 export interface KrakendPackages {

@@ -10,7 +10,7 @@ t.test('a secret variable reaches KrakenD as it is, and only root can read it', 
   await offerKrakend(node);
   const value = 'MARK pa"ss\\q\\\n$HOME `true` %n \'#é\\';
   await cluster.shoal(['secret', 'set', 'env'], { input: value });
-  const params = { environment: { KEY: { secret: 'env' } } };
+  const params = { listenPort: 80, environment: { KEY: { secret: 'env' } } };
   const services = { gateway: { blueprint: 'krakend', nodes: ['node'], params } };
   const spec = { cluster: 'shoal', rollout: { gate: { observe: '0s' } }, services };
   await cluster.apply(JSON.stringify(spec), 'test', { timeoutMs: 180_000 });
@@ -22,4 +22,10 @@ t.test('a secret variable reaches KrakenD as it is, and only root can read it', 
   );
   t.notMatch((await node.exec('systemctl cat krakend; systemctl show krakend')).stdout, 'MARK');
   t.equal((await node.exec('stat -c %a /var/lib/shoal/agent/services/gateway/environment')).stdout, '600\n');
+});
+
+t.test("it can listen on port 80, but can't replace its program", async (t) => {
+  t.match(await cluster.lab.fetch(`http://${node.address}/__health`), { status: 200 });
+  const inside = `nsenter -m -t ${await node.mainPid('krakend.service')} setpriv --reuid krakend`;
+  t.match(await node.exec(`${inside} touch /usr/bin/krakend`, { check: false }), { stderr: /Read-only/ });
 });

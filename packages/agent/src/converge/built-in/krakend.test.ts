@@ -260,7 +260,7 @@ t.test('parameters become KrakenD’s configuration', async (t) => {
         method: 'POST',
         timeout: '800ms',
         output_encoding: 'no-op',
-        input_headers: ['X-A'],
+        input_headers: ['X-A', 'Content-Type', 'Content-Length'],
         input_query_strings: ['q'],
         extra_config: { 'validation/cel': [] },
         backend: [{ url_pattern: '/b', host: ['http://127.40.7.2:8300'], encoding: 'json' }],
@@ -297,6 +297,7 @@ t.test(
     t.match(dropin, { unit: 'krakend.service', notify: 'restart', content: /^# Package 2\.13\.8-1:/m });
     for (const line of [
       'Restart=always',
+      'ProtectSystem=full',
       'TimeoutStopSec=25',
       'LogRateLimitIntervalSec=0',
       'Environment="USAGE_DISABLE=1"',
@@ -446,6 +447,14 @@ ${configuration.replace(/^/gm, '        ')}
     const text = configuration === '' ? endpoints('', limit(old)) : configuration;
     t.match(complaint(text), `bad key "${old}" in `);
   }
+  for (const enterprise of [
+    endpoints(`${limit('auth/api-keys')},`),
+    endpoints('', limit('security/policies')),
+    limit('qos/ratelimit/service'),
+    endpoints('', 'encoding: yaml'),
+    endpoints('').replace('/a,', '/a/*,'),
+  ])
+    t.match(complaint(enterprise), /Community Edition|KrakenD Enterprise/);
   t.match(complaint('extra_config: { router: { disable_health: true } }'), /disable_health: expected false/);
   t.equal(complaint(`version: 3\n${endpoints('input_headers: [A],', 'deny: [a]')}`), '');
 });
@@ -494,6 +503,8 @@ t.test("values that KrakenD's schema refuses don't pass the spec's check", async
     checkSpec(parseSpec(text, 'c.yaml'), blueprints, { nodes: [] }, parseYaml(text, 'c.yaml'));
   };
   const withEndpoint = (more: Params) => check({ endpoints: [{ ...endpoint, ...more }] });
+  t.throws(withEndpoint({ extra: { 'auth/api-keys': {} } }), { message: /KrakenD Enterprise/ });
+  t.throws(withEndpoint({ path: '/api/*' }), { message: /KrakenD Enterprise/ });
   t.throws(withEndpoint({ concurrentCalls: 6 }), { message: /concurrentCalls: expected a number <= 5/ });
   t.throws(withEndpoint({ backends: [{ urlPattern: '/', encoding: 'noop' }] }), {
     message: /did you mean "no-op"/,

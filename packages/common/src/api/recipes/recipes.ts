@@ -144,6 +144,7 @@ const apiGateway: Recipe = {
       ...(called && hasSeveralSites(nodesOn(around, answers.nodes)) && { preferSite: true }),
       endpoints,
     });
+    builder.notes.push("KrakenD follows your API's redirects itself, so clients never get one.");
     if (called?.reachableFrom === 'balancers') {
       builder.set(['services', service, 'reachableFrom'], 'balancers-and-callers');
       builder.notes.push(`So far, only load balancers reach ${service}. It will also admit the gateway.`);

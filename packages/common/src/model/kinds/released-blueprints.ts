@@ -106,6 +106,8 @@ const mixedVersions = 'by default, a split sends a page and its scripts to diffe
 const foreignPeers = "another service's certificate for the same name gives access to its data";
 const emptyAfterLoss = 'it starts empty if its data and its backups are lost';
 const startsEmpty = 'it starts empty after the loss of its data, and has no backups by default';
+const ignoredByCommunity =
+  'endpoints are open, because only KrakenD Enterprise knows the settings that guard them';
 const hiddenHealth = "by default, a site's /healthz answers 200 even if all its backends are down";
 
 /** What is known to be wrong in released versions, by what it puts at risk. */
@@ -147,6 +149,15 @@ export const releasedFaults: Readonly<Record<'data' | 'security' | 'other', read
     ],
     ['krakend', '1.0.0', '1.5.0', 'clients can choose their address if no proxy is listed'],
     ['krakend', '1.0.0', '1.5.0', 'every user of the host can read its environment'],
+    [
+      'krakend',
+      '1.0.0',
+      '1.8.0',
+      'the gateway can replace its own program, which root runs at the next change',
+    ],
+    ['krakend', '1.0.0', '1.8.0', ignoredByCommunity, 'auth/api-keys'],
+    ['krakend', '1.0.0', '1.8.0', ignoredByCommunity, 'auth/basic'],
+    ['krakend', '1.0.0', '1.8.0', ignoredByCommunity, 'security/policies'],
     ['nginx', '1.0.0', '1.8.0', forgedAtGateway, 'upstreams'],
     ['nginx', '1.0.0', '1.8.0', forgedAtGateway, 'memberPort'],
     ['nginx', '1.0.0', '1.8.0', 'it serves dotfiles, such as .git', 'root'],
@@ -260,6 +271,11 @@ export const releasedChanges: readonly ReleasedChange[] = [
     since: { openldap: '1.4.0' },
     without: 'passwordPolicy',
     text: 'It then refuses disabled users, and a second "userPassword" for an entry',
+  },
+  {
+    name: 'community-edition',
+    since: { krakend: '1.8.0' },
+    text: 'It then needs KrakenD 2.13, and refuses settings that only KrakenD Enterprise has. Remove those in the same change',
   },
   {
     name: 'login-download',
