@@ -71,6 +71,7 @@ export const groups: ReadonlyMap<string, readonly string[]> = new Map([
       'deploy/frameworks-rails.',
     ],
   ],
+  ['gateways', ['subjects/gateways/', 'edge/krakend-secrets.']],
   [
     'closed',
     [

@@ -392,6 +392,10 @@ export const subjects: readonly Subject[] = [
     [lab('edge/routes-'), integration('api-rights.')],
   ),
   subject(
+    [controller('changes/ephemeral/'), docs('guides/autoscaling.md')],
+    [lab('gateways/ephemeral-nodes.')],
+  ),
+  subject(
     [blueprints('krakend'), ['test/interop/krakend-stand-in/', 'scripts/programs/krakend.mjs']],
     [
       lab('rollouts/alone/rolling-change. hosts/hosts-adopt.'),

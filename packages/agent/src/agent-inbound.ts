@@ -12,8 +12,8 @@ export async function agentInbound(
   const { nodes: list = new Map<string, ListedNode>(), network } = membership.pool.nodeList;
   const others = [...list]
     .filter(([name]) => name !== node.name)
-    .map(([name, { site, host }]) => ({ name, site, address: host }));
-  const own = { name: node.name, site: node.site, address };
+    .map(([name, { site, labels, host }]) => ({ name, site, labels, address: host }));
+  const own = { name: node.name, site: node.site, labels: list.get(node.name)?.labels, address };
   const manifests = [...new Set([converger.inForce().manifest, converger.newestOffered])];
   const needs = await Promise.all(manifests.flatMap((one) => (one ? manifestInbound(one, own, others) : [])));
   return withNetworkInbound(needs.flat(), node.name, list, network);

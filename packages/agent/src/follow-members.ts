@@ -1,4 +1,4 @@
-import { type MemberView, runsOn, servicesOfTags } from '@shoal/common';
+import { type MemberView, placeOfTags, runsOn, servicesOfTags } from '@shoal/common';
 import type { AgentModules } from './agent-modules.js';
 import type { Converger } from './converge/converger.js';
 import { chosenNode } from './converge/render/with-addresses.js';
@@ -45,7 +45,7 @@ export function pollPriorities(
   const called = services.flatMap(({ calls = [] }) => calls.map(({ service }) => service));
   const used = new Set([...Object.keys(pools), ...called, ...services.map(({ name }) => name)]);
   return ({ name, tags }) => {
-    const place = { name, site: tags['site'] ?? '' };
+    const place = { name, ...placeOfTags(tags) };
     if (urgent.has(name) || primaries.some((address) => runsOn(address, place))) return 'urgent';
     return Object.keys(servicesOfTags(tags)).some((service) => used.has(service)) ? 'used' : 'other';
   };

@@ -190,7 +190,13 @@ export * from './model/manifest/change-ranks.js';
 export * from './model/manifest/compressed-content.js';
 export * from './model/manifest/dormant-services.js';
 export type * from './model/manifest/host-task.js';
-export { allowsMove, hasWritableVolumes, isNodeBound, moveAdvice } from './model/manifest/local-data.js';
+export {
+  allowsMove,
+  hasWritableVolumes,
+  isNodeBound,
+  moveAdvice,
+  storeKinds,
+} from './model/manifest/local-data.js';
 export type * from './model/manifest/manifest.js';
 export * from './model/manifest/manifest-content.js';
 export * from './model/manifest/manifest-delta.js';
@@ -270,12 +276,13 @@ export { rolloutStrategies } from './model/spec/rollout-schema.js';
 export * from './model/spec/rollout-settings.js';
 export * from './model/spec/service-order.js';
 export * from './model/spec/size-budget.js';
-export type * from './model/spec/spec.js';
+export * from './model/spec/spec.js';
 export { specSchema } from './model/spec/spec-schema.js';
 export * from './model/spec/spec-yaml.js';
 export * from './model/spec-checks/blueprint-checks.js';
 export * from './model/spec-checks/call-warnings.js';
 export { checkEmailDomains } from './model/spec-checks/check-email-domains.js';
+export { ephemeralConflicts, ephemeralProblems, labelWarnings } from './model/spec-checks/check-ephemeral.js';
 export { localDataProblems } from './model/spec-checks/check-local-data.js';
 export * from './model/spec-checks/check-plain-secrets.js';
 export * from './model/spec-checks/check-spec.js';

@@ -1,5 +1,6 @@
 import { counts } from './changes/counts/feature.js';
 import { databases } from './changes/databases/feature.js';
+import { ephemeralNodes } from './changes/ephemeral/feature.js';
 import { git } from './changes/git/feature.js';
 import { images } from './changes/images/feature.js';
 import { releases } from './changes/releases/feature.js';
@@ -63,6 +64,7 @@ export const features = new FeatureList<FeatureContext>()
   .add(network)
   .add(firewall)
   .add(counts)
+  .add(ephemeralNodes)
   .add(watch)
   .add(oldRevisions)
   .add(fetchingAhead)

@@ -53,9 +53,10 @@ import { migrations } from './fleet/tasks/rollout-tasks.js';
 import { TaskReports } from './fleet/tasks/task-reports.js';
 import { TaskRuns } from './fleet/tasks/task-runs.js';
 import { Trials } from './fleet/tasks/trials.js';
+import { createEnrollment } from './leader-enrollment.js';
 import type { GossipDeps, LeaderGossip } from './leader-gossip.js';
 import { Watcher } from './observe/watch/watcher.js';
-import { Enrollment } from './people/enroll/enrollment.js';
+import type { Enrollment } from './people/enroll/enrollment.js';
 import { NodeMoves } from './people/enroll/node-moves.js';
 import { Readmissions } from './people/enroll/readmissions.js';
 import { Tokens } from './people/enroll/tokens.js';
@@ -63,7 +64,6 @@ import { createAuditLog } from './records/audit/audit.js';
 import { BlueprintLibrary } from './records/blueprints/blueprint-library.js';
 import { CertificateStore } from './records/certificates/certificate-store.js';
 import { ClusterDefaults } from './records/cluster/cluster-defaults.js';
-import { servicesWithData } from './records/manifests/inherited-data.js';
 import { asWritten, Manifests } from './records/manifests/manifests.js';
 import { Revisions } from './records/manifests/revisions.js';
 import { KeySetStore } from './records/signing-keys/key-set-store.js';
@@ -71,7 +71,6 @@ import type { Disclose } from './records/vault/disclosure.js';
 import { SecretHistory } from './records/vault/secret-history.js';
 import { type SecretsInUse, Vault } from './records/vault/vault.js';
 import { Maintenance } from './upkeep/maintenance/maintenance.js';
-import { checkNameFree } from './upkeep/names/check-name-free.js';
 
 export interface CoreDeps extends GossipDeps, LeaderGossip {
   /** Keys of trusted vendors. */
@@ -116,6 +115,7 @@ export interface CoreModules {
   readonly firewall: ClusterFirewall;
   readonly watcher: Watcher;
   readonly maintenance: Maintenance;
+  readonly absences: AbsenceTracker;
   readonly placer: Placer;
   readonly resolver: SpecResolver;
   readonly wayBack: WayBack;
@@ -226,15 +226,6 @@ export async function openCore(deps: CoreDeps, stops: ShutdownStack): Promise<Co
       content ? asWritten(content) : [],
     );
   const moves = new NodeMoves({ ...deps, nodes, growth, license, manifests, targets, rollouts });
-  const enrollment = createEnrollment(deps, {
-    nodes,
-    leases,
-    growth,
-    tokens,
-    gossipKeys,
-    rollouts,
-    manifests,
-  });
   const strictness = { changedAnswers: apply.changedAnswers, brokenAnswers: apply.brokenAnswers };
   const maintenance: Maintenance = new Maintenance({
     ...deps,
@@ -433,11 +424,24 @@ export async function openCore(deps: CoreDeps, stops: ShutdownStack): Promise<Co
   });
   const nodeChanges = new NodeChanges({
     nodes,
+    absences,
+    logger,
     drains,
     gossipKeys,
     rotateOnRemoval: config.gossip.rotateOnRemoval,
     queue,
     now,
+  });
+  const enrollment = createEnrollment(deps, {
+    nodes,
+    nodeChanges,
+    leases,
+    growth,
+    tokens,
+    gossipKeys,
+    rollouts,
+    manifests,
+    contents,
   });
   stops.add('rollouts', () => driver.stop());
   await driver.start();
@@ -475,6 +479,7 @@ export async function openCore(deps: CoreDeps, stops: ShutdownStack): Promise<Co
     firewall,
     watcher,
     maintenance,
+    absences,
     placer,
     resolver,
     wayBack,
@@ -495,34 +500,4 @@ export async function openCore(deps: CoreDeps, stops: ShutdownStack): Promise<Co
     archives,
     uploadCatalog,
   };
-}
-
-function createEnrollment(
-  deps: CoreDeps,
-  rest: Pick<CoreModules, 'nodes' | 'leases' | 'growth' | 'tokens' | 'gossipKeys' | 'rollouts' | 'manifests'>,
-): Enrollment {
-  const { config, store, cluster, logger, now } = deps;
-  const { nodes, leases, growth, tokens, gossipKeys, rollouts, manifests } = rest;
-  const { id, name, authority, signingKey } = cluster;
-  return new Enrollment(
-    {
-      store,
-      tokens,
-      leases,
-      growth,
-      logger,
-      cluster: { id, name, authority, manifestPublicKeyPem: signingKey.publicKeyPem },
-      gossipKeys: () => gossipKeys.current(),
-      checkName: (node) =>
-        checkNameFree(node, { nodes: nodes.places(), active: rollouts.versions.lastSuccess }, manifests),
-      inheritedBy(place) {
-        const { goodContent } = rollouts.versions;
-        return goodContent
-          ? servicesWithData(goodContent, place, nodes.places(), nodes.certificates.removedNames())
-          : [];
-      },
-      stored: (record) => nodes.stored(record),
-    },
-    { certificateTtlMs: config.certificateTtlMs, now },
-  );
 }

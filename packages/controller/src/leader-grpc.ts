@@ -83,6 +83,7 @@ export async function openGrpcServer(
     clusterId: cluster.id,
     caPem: cluster.authority.certificatePem,
     isRevoked: (serial) => nodes.certificates.isRevoked(serial),
+    mayReturn: (serial) => nodes.certificates.mayReturn(serial),
     presentName: (serial) => nodes.certificates.presentName(serial),
     isNode: (name) => nodes.has(name),
     now,

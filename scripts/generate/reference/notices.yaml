@@ -177,11 +177,17 @@ Services:
     remedy: Run `shoal blueprint update SERVICE`. If the spec pins the version, as in `nginx@1.1.0`, remove the `@` and the number instead, and apply it.
 
 Nodes:
+  host-refused:
+    shows: ["Host … can't join: …"]
+    means: >-
+      A host has a join token of this cluster, but the controller refuses it. Its agent tries again each minute, and the
+      notice ends three minutes after the last try.
+    remedy: Follow the notice's advice, or stop the agent on that host.
   node-down:
     shows: ["Node … is down"]
     means: >-
       Neither the controller nor the other nodes reach this node's agent. If only the agent has stopped, services under
-      systemd keep running. No alert is sent for a node that you have drained.
+      systemd keep running. No alert is sent for a node that you have drained, or for an ephemeral one.
     remedy: >-
       Check that the host is up. On it, read `journalctl -u shoal-agent`, and run `systemctl restart shoal-agent`. If the
       host is gone for good, run `shoal node rm NODE`.

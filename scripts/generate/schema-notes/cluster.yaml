@@ -16,6 +16,7 @@ services.*.blueprintVersion: Set by the controller while services that name the 
 services.*.count:
   description: Number of nodes that run the service. The controller chooses them, and replaces those that fail.
   examples: [3]
+services.*.nodes.labels: Only the nodes that have all of these labels. A node gets its labels from its join token.
 services.*.placement: How the controller chooses nodes for a service with `count`.
 services.*.placement.memory:
   description: Memory to reserve for each instance when choosing nodes. It doesn't limit what the instance can use.

@@ -18,12 +18,18 @@ export function withChange(
   const after = new Map(base === '' ? [] : before);
   for (const [name, node] of Object.entries(nodes)) {
     if (node === null) after.delete(name);
-    else after.set(name, node.host ? node : { host: '', ...before?.get(name), site: node.site });
+    else
+      after.set(
+        name,
+        node.host
+          ? node
+          : { host: '', ...before?.get(name), site: node.site, ...(node.labels && { labels: node.labels }) },
+      );
   }
   return after;
 }
 
-/** The gossip members that are listed at their address. They get the listed site, whatever their tag says. */
+/** The gossip members that are listed at their address. They get the listed site and labels, whatever their tags say. */
 export function enrolledMembers(
   members: readonly MemberView[],
   list: EnrolledNodes | undefined,
@@ -31,7 +37,7 @@ export function enrolledMembers(
   if (list === undefined) return members;
   return members.flatMap((member) => {
     const node = list.get(member.name);
-    return node?.host === normalHost(parseAddress(member.address, 0).host) ? withSite(member, node.site) : [];
+    return node?.host === normalHost(parseAddress(member.address, 0).host) ? asListed(member, node) : [];
   });
 }
 
@@ -50,10 +56,13 @@ export function stillEnrolled<T extends MemberView>(
     const { host, port } = parseAddress(member.address, 0);
     const address =
       normalHost(host) === node.host ? member.address : formatAddress({ host: node.host, port });
-    return withSite({ ...member, address }, node.site);
+    return asListed({ ...member, address }, node);
   });
 }
 
-function withSite<T extends MemberView>(member: T, site: string): T {
-  return member.tags['site'] === site ? member : { ...member, tags: { ...member.tags, site } };
+function asListed<T extends MemberView>(member: T, { site, labels: list }: ListedNode): T {
+  const labels = list?.join();
+  if (member.tags['site'] === site && member.tags['labels'] === labels) return member;
+  const { labels: _, ...tags } = member.tags;
+  return { ...member, tags: { ...tags, site, ...(labels && { labels }) } };
 }

@@ -1,4 +1,11 @@
-import { formatAddress, type ListedNode, type MemberView, normalHost, parseAddress } from '@shoal/common';
+import {
+  formatAddress,
+  type ListedNode,
+  type MemberView,
+  normalHost,
+  parseAddress,
+  placeOfTags,
+} from '@shoal/common';
 import type { EnrolledNodes } from './enrolled.js';
 import type { KnownMembers } from './known-members.js';
 
@@ -28,10 +35,13 @@ export function rebuildNodeList(
 ): EnrolledNodes {
   const places = members.map(({ name, address, tags }) => ({
     name,
-    site: tags['site'] ?? '',
+    ...placeOfTags(tags),
     host: parseAddress(address, 0).host,
   }));
   return new Map(
-    [...proxies, ...places].map(({ name, site, host }) => [name, { site, host: normalHost(host) }]),
+    [...proxies, ...places].map(({ name, site, labels, host }) => [
+      name,
+      { site, ...(labels && { labels }), host: normalHost(host) },
+    ]),
   );
 }

@@ -1,4 +1,4 @@
-import { type NodeSelector, runsOn, type TemplateMember } from '@shoal/common';
+import { type NodePlace, type NodeSelector, runsOn, type TemplateMember } from '@shoal/common';
 import type { EnrolledNodes } from './enrolled.js';
 
 /**
@@ -8,10 +8,10 @@ import type { EnrolledNodes } from './enrolled.js';
 export function serviceHosts(
   service: string,
   nodes: readonly NodeSelector[],
-  members: readonly Pick<TemplateMember, 'name' | 'site' | 'host' | 'services'>[],
+  members: readonly Pick<TemplateMember, 'name' | 'site' | 'labels' | 'host' | 'services'>[],
   enrolled: EnrolledNodes = new Map(),
 ): string[] {
-  const isMeant = (node: { name: string; site: string }) => nodes.some((one) => runsOn({ nodes: one }, node));
+  const isMeant = (node: NodePlace) => nodes.some((one) => runsOn({ nodes: one }, node));
   const listed = [...enrolled].map(([name, node]) => ({ name, ...node })).filter(isMeant);
   const living = members.filter((one) => isMeant(one) || Object.hasOwn(one.services, service));
   return [...new Set([...listed, ...living].map(({ host }) => host))].filter((host) => host !== '').sort();

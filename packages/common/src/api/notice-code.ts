@@ -109,6 +109,7 @@ export type NoticeCode =
   | 'memory-nearly-full'
   | 'mount-hung'
   | 'network-failing'
+  | 'host-refused'
   | 'node-certificate-expired'
   | 'node-cloned'
   | 'node-down'

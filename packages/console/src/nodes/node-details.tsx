@@ -129,6 +129,10 @@ const byteFacts = /(memory|bytes)/i;
 export function Facts({ node }: { node: NodeView }): JSX.Element {
   const facts: readonly Fact[] = [
     ['location', node.site],
+    ...(node.labels === undefined ? [] : [['labels', node.labels.join(', ')] as const]),
+    ...(node.forgetAfter === undefined
+      ? []
+      : [['ephemeral', `forgotten when it is gone for ${node.forgetAfter}`] as const]),
     ['gossip address', node.address === '' ? '–' : <code>{node.address}</code>],
     ...(node.chosenAddress === undefined ? [] : [['chosen address', node.chosenAddress] as const]),
     ...(node.formerNames === undefined ? [] : [['former names', node.formerNames.join(', ')] as const]),

@@ -1,11 +1,14 @@
-import type { NodeView, SerialQueue } from '@shoal/common';
+import type { Logger, NodeView, SerialQueue } from '@shoal/common';
 import type { Actor } from '../base/callers/actor.js';
 import type { GossipKeys } from '../fleet/gossip-keys/gossip-keys.js';
 import { checkDrainable, type DrainRequests } from '../fleet/nodes/drain-requests.js';
 import type { Nodes } from '../fleet/nodes/nodes.js';
+import type { AbsenceTracker } from './placement/absence-tracker.js';
 
 export interface NodeChangesDeps {
-  readonly nodes: Pick<Nodes, 'view' | 'desiredServices' | 'drainChanged' | 'remove'>;
+  readonly nodes: Pick<Nodes, 'view' | 'desiredServices' | 'drainChanged' | 'remove' | 'record' | 'forget'>;
+  readonly absences: Pick<AbsenceTracker, 'of'>;
+  readonly logger: Logger;
   readonly drains: Pick<DrainRequests, 'add' | 'remove'>;
   readonly gossipKeys: Pick<GossipKeys, 'removing'>;
   /** Whether the gossip keys are rotated when a node is removed. */
@@ -49,6 +52,17 @@ export class NodeChanges {
       await drains.remove(name, service);
       nodes.drainChanged(name);
       return nodes.view(name);
+    });
+  }
+
+  /** Removes an ephemeral node if its host is gone, and returns whether it did. Its token has the gossip key anyway. */
+  forget(name: string): Promise<boolean> {
+    const { nodes, absences, logger, queue } = this.#deps;
+    return queue.run(async () => {
+      if (!nodes.record(name)?.ephemeral || !absences.of(name).isMissing) return false;
+      await nodes.forget(name);
+      logger.info({ node: name }, 'ephemeral node forgotten');
+      return true;
     });
   }
 

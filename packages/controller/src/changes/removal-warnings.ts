@@ -1,5 +1,5 @@
 import type { Spec } from '@shoal/common';
-import { rolloutSections } from '@shoal/common';
+import { filterOf, rolloutSections } from '@shoal/common';
 import type { NodePlace } from '../records/manifests/manifests.js';
 
 /** Why the spec can't be applied without this node. `places`: all nodes, including this one. */
@@ -19,7 +19,7 @@ export function removalWarnings(
   for (const [service, { nodes, perNode = {}, perSite = {} }] of Object.entries(spec.services)) {
     byName[`services.${service}.nodes`] = lists(nodes, name);
     byName[`services.${service}.perNode`] = Object.hasOwn(perNode, name);
-    bySite[`services.${service}.nodes`] = nodes !== 'all' && 'site' in nodes && nodes.site === site;
+    bySite[`services.${service}.nodes`] = filterOf(nodes).site === site && !filterOf(nodes).labels;
     bySite[`services.${service}.perSite`] = Object.hasOwn(perSite, site);
   }
   return [

@@ -15,6 +15,7 @@ import {
   checkUnits,
   completeSpec,
   type EditedSpec,
+  ephemeralProblems,
   expandedSize,
   featuresOf,
   formatProblem,
@@ -22,6 +23,7 @@ import {
   type HiddenNames,
   internServices,
   isMapping,
+  labelWarnings,
   localDataProblems,
   memoizeByIdentity,
   type NodePlace,
@@ -195,6 +197,7 @@ export class SpecChecker {
     await this.#checkPlainSecrets({ spec, blueprints }, running, document, text);
     const split = localDataProblems({ spec, blueprints }, running.map(asWritten), nodes.places(), document);
     await this.#refuseUnlessRollback(split, text);
+    this.#checkEphemeral({ spec, blueprints }, document);
     await runBlueprintChecks(spec, blueprints, nodes.places(), document);
     checkEmailDomains({ spec, blueprints }, running, document);
     const withSystemd = nodes.places().filter(({ name }) => nodes.facts(name)['supervisor'] === 'systemd');
@@ -218,10 +221,17 @@ export class SpecChecker {
       ...faults,
       ...swallowedKeyWarnings(spec).map((warning) => warning.text),
       ...backendPortWarnings(spec, blueprints),
+      ...labelWarnings(spec, nodes.places()),
       ...sharedCertificateWarnings({ spec, blueprints }),
       ...siteLossWarnings({ spec, blueprints }, nodes.places()),
     ];
     return { spec, blueprints, warnings: all, document, text: completed.text };
+  }
+
+  #checkEphemeral(content: SpecWithBlueprints, document: YamlDocument): void {
+    const ephemeral = this.#deps.nodes.places().filter(({ isEphemeral }) => isEphemeral);
+    const problems = ephemeralProblems(content, ephemeral, document);
+    if (problems.length > 0) throw problemsError(problems, 'spec-invalid');
   }
 
   #withoutFirewall(): NodeWithAddress[] {
@@ -398,6 +408,7 @@ export class SpecChecker {
       await checkPorts(content.spec, content.blueprints, this.#deps.nodes.addressedPlaces(), document);
     await this.#checkFeatures(content, document);
     if (isRequested) this.#checkSites(asWritten(content), document);
+    if (isRequested) this.#checkEphemeral(asWritten(content), document);
   }
 
   /** The text of a revision with the names that its nodes have now. */

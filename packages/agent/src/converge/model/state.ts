@@ -106,6 +106,8 @@ export interface Failure {
 export interface ProxyNode {
   readonly name: string;
   readonly site: string;
+  /** Absent: none. */
+  readonly labels?: readonly string[];
   readonly host: string;
 }
 

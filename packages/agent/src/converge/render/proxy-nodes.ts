@@ -1,4 +1,4 @@
-import { type NodeSelector, runsOn, type TemplateMember } from '@shoal/common';
+import { type NodeSelector, runsOn } from '@shoal/common';
 import type { EnrolledNodes } from '../../membership/enrolled.js';
 import type { ProxyNode } from '../model/state.js';
 
@@ -7,7 +7,7 @@ export interface ProxyQuery {
   /** Where the spec places them. */
   readonly selectors: readonly NodeSelector[];
   /** The living members. */
-  readonly members: readonly Pick<TemplateMember, 'name' | 'site' | 'host'>[];
+  readonly members: readonly ProxyNode[];
   /** The nodes that templates last received. */
   readonly known: readonly ProxyNode[];
   /** Limits the known nodes. Absent: this node has no list. */
@@ -28,17 +28,20 @@ export class ProxyNodes {
   readonly #awaySince = new Map<string, number>();
 
   ask({ selectors, members, known, enrolled, now }: ProxyQuery): ProxyNode[] {
-    const isMeant = (node: Pick<ProxyNode, 'name' | 'site'>) =>
-      selectors.some((nodes) => runsOn({ nodes }, node));
+    const isMeant = (node: ProxyNode) => selectors.some((nodes) => runsOn({ nodes }, node));
     const living = new Set(members.map(({ name }) => name));
     for (const name of living) this.#awaySince.delete(name);
     const listed = known.flatMap((node) => {
-      const { site, host } =
-        enrolled === undefined ? node : (enrolled.get(node.name) ?? { site: '', host: '' });
-      return host === '' ? [] : { name: node.name, site, host };
+      const present = enrolled === undefined ? node : enrolled.get(node.name);
+      return present?.host ? { name: node.name, ...present } : [];
     });
     const away = listed.filter((node) => !living.has(node.name) && isMeant(node) && !this.#isGone(node, now));
-    return [...members.filter(isMeant), ...away].map(({ name, site, host }) => ({ name, site, host }));
+    return [...members.filter(isMeant), ...away].map(({ name, site, labels, host }) => ({
+      name,
+      site,
+      ...(labels && { labels }),
+      host,
+    }));
   }
 
   #isGone({ name }: ProxyNode, now: number): boolean {

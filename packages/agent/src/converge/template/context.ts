@@ -15,6 +15,7 @@ import {
   mainPortsOf,
   originalNameIn,
   parseAddress,
+  placeOfTags,
   poolMemory,
   servicesOfTags,
   sha256,
@@ -171,7 +172,7 @@ export function templateMember(member: MemberView): TemplateMember {
   return {
     ...member,
     host: parseAddress(address, 0).host,
-    site: tags['site'] ?? '',
+    ...placeOfTags(tags),
     services: withoutVotes(servicesOfTags(tags), tags),
     draining: drainingOfTags(tags),
   };

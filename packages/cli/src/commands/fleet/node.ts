@@ -103,6 +103,8 @@ function nodeDetail(n: NodeView, paint: Palette): string {
       `${paintStatus(n.status, paint)} (link ${n.connected ? 'up' : 'down'}, gossip ${n.member ?? 'unknown'})`,
     ],
     ['location', n.pendingSite ? `${n.site} (its move to ${n.pendingSite} needs approval)` : n.site],
+    ...(n.labels === undefined ? [] : [['labels', n.labels.join(', ')]]),
+    ...(n.forgetAfter === undefined ? [] : [['ephemeral', `forgotten when it is gone for ${n.forgetAfter}`]]),
     ['address', n.address || '-'],
     ...(n.chosenAddress === undefined ? [] : [['chosen address', printable(n.chosenAddress)]]),
     ...(n.formerNames === undefined ? [] : [['former names', n.formerNames.join(', ')]]),
@@ -147,6 +149,30 @@ async function readmit(
       ? 'No node needs this: their certificates are valid, or can already be renewed.\n'
       : `Readmitted ${listed(readmitted, 10)}. Running agents will connect within a minute.\n`,
   );
+}
+
+async function remove(
+  context: CommandContext,
+  names: string[],
+  flags: { keepGossipKey?: boolean },
+): Promise<void> {
+  const keepGossipKey = flags.keepGossipKey === true;
+  const isRotating = await context.withClient(async (client) => {
+    // A misspelled name must not leave the removal half done.
+    for (const name of names.slice(1)) await client.call('node.get', { name });
+    let isRotating = false;
+    for (const name of new Set(names)) {
+      const removed = await client.call('node.remove', { name, keepGossipKey });
+      context.show(removed, (r) => `removed ${r.name}\n`);
+      for (const warning of context.json ? [] : (removed.warnings ?? []))
+        context.note(warningText(warning, context.paint));
+      isRotating ||= removed.gossipKey === 'rotating';
+    }
+    return isRotating;
+  });
+  const knows = names.length === 1 ? `${names[0]} knows` : 'They know';
+  if (isRotating && !context.json)
+    context.note(`${knows} the gossip key, so it is being replaced. Progress: shoal gossip-key ls`);
 }
 
 /** `shoal node ls|show|drain|undrain|rename|readdress|approve-move|readmit|rm`. */
@@ -200,24 +226,10 @@ export function addNodeCommands(program: Command): void {
     .action(action(readmit));
   node
     .command('rm')
-    .argument('<name>', 'The name of the node')
+    .argument('<name...>', 'The names of the nodes')
     .description(
-      'Remove a node from the cluster: revoke its certificate and replace the gossip key. Its services keep running',
+      'Remove nodes from the cluster: revoke their certificates and replace the gossip key. Their services keep running',
     )
     .option('--keep-gossip-key', "Don't replace the gossip key")
-    .action(
-      action(async (context: CommandContext, name: string, flags: { keepGossipKey?: boolean }) => {
-        const keepGossipKey = flags.keepGossipKey === true;
-        const removed = await context.withClient((client) =>
-          client.call('node.remove', { name, keepGossipKey }),
-        );
-        context.show(removed, (r) => `removed ${r.name}\n`);
-        for (const warning of context.json ? [] : (removed.warnings ?? []))
-          context.note(warningText(warning, context.paint));
-        if (removed.gossipKey === 'rotating' && !context.json)
-          context.note(
-            `${name} knows the gossip key, so it is being replaced. Progress: shoal gossip-key ls`,
-          );
-      }),
-    );
+    .action(action(remove));
 }

@@ -1,9 +1,19 @@
-import type { TokenView } from '@shoal/common';
+import type { OperationInput, TokenView } from '@shoal/common';
 import type { Command } from 'commander';
 import { action } from '../../terminal/context.js';
 import { positiveInteger } from '../../terminal/output/arguments.js';
 import { formatTable } from '../../terminal/output/table.js';
 import { ago, localTime } from '../../terminal/output/text.js';
+
+interface CreateFlags extends Omit<OperationInput<'token.create'>, 'labels'> {
+  readonly label?: readonly string[];
+}
+
+function nodesOf({ site, labels, forgetAfter }: TokenView): string {
+  return [forgetAfter && 'ephemeral', 'nodes', site && `at ${site}`, labels && `with ${labels.join(', ')}`]
+    .filter(Boolean)
+    .join(' ');
+}
 
 function tokenTable(tokens: readonly TokenView[]): string {
   return formatTable(tokens, [
@@ -13,7 +23,7 @@ function tokenTable(tokens: readonly TokenView[]): string {
     { heading: 'EXPIRES', cell: (t) => localTime(t.expiresAt) },
     { heading: 'CREATED', cell: (t) => ago(t.createdAt) },
     { heading: 'BY', cell: (t) => t.createdBy },
-    { heading: 'FOR', cell: (t) => t.for ?? (t.site === undefined ? 'nodes' : `nodes at ${t.site}`) },
+    { heading: 'FOR', cell: (t) => t.for ?? nodesOf(t) },
   ]);
 }
 
@@ -25,12 +35,27 @@ export function addTokenCommands(program: Command): void {
   token
     .command('create')
     .description('Create a join token and print it; it is shown only once')
-    .option('--ttl <duration>', 'How long the token is valid, e.g. 30m, 24h', '1h')
-    .option('--uses <count>', 'How many hosts can join with the token (1 to 1000)', positiveInteger, 1)
+    .option(
+      '--ttl <duration>',
+      'How long the token is valid, e.g. 30m, 24h (default: 1h, or 3650d if ephemeral)',
+    )
+    .option(
+      '--uses <count>',
+      'How many hosts can join with the token (default: 1, or a million if ephemeral)',
+      positiveInteger,
+    )
     .option('--site <name>', 'Admit only nodes at this location')
+    .option('--label <name...>', 'Give its nodes labels, by which services can select them')
+    .option(
+      '--ephemeral',
+      'For an autoscaling group: its nodes hold no data, and are forgotten when their hosts are gone; needs --site',
+    )
+    .option('--forget-after <duration>', "How long an ephemeral node's host must be gone (default: 10m)")
     .action(
-      action(async (context, flags: { ttl: string; uses: number; site?: string }) => {
-        const made = await context.withClient((client) => client.call('token.create', flags));
+      action(async (context, { label: labels, ...flags }: CreateFlags) => {
+        const made = await context.withClient((client) =>
+          client.call('token.create', { ...flags, ...(labels && { labels }) }),
+        );
         context.show(made, (t) => `${t.token}\n`);
         if (!context.json) {
           context.note(

@@ -20,12 +20,18 @@ export interface ClusterOperations {
 
   'token.create': {
     input: {
-      /** How long the token is valid: 1m to 30d. @maxLength 20 @default 1h */
+      /** How long the token is valid: 1m to 30d, by default 1h. If it is ephemeral, at most and by default 3650d. @maxLength 20 */
       ttl?: DurationText;
-      /** How many nodes can join with it. @minimum 1 @maximum 1000 @default 1 */
+      /** How many nodes can join with it: at most 1000, by default 1. If it is ephemeral, at most and by default a million. @minimum 1 @maximum 1000000 */
       uses?: Integer;
       /** The only location at which nodes can join with it. Default: any. */
       site?: Name;
+      /** Labels for its nodes, by which services can select them. @maxItems 16 */
+      labels?: readonly Name[];
+      /** For an autoscaling group: its nodes hold no data, and are forgotten when their hosts are gone. Needs `site`. */
+      ephemeral?: boolean;
+      /** How long the host of an ephemeral node must be gone: 10s to 30d, by default 10m. @maxLength 20 */
+      forgetAfter?: DurationText;
     };
     output: NewTokenView;
   };

@@ -1,7 +1,7 @@
 /** The existing services that a recipe can share, or must make room for. This module works in browsers. */
 
 import { paramLayers, runsOn } from '../../model/manifest/resolve-params.js';
-import type { NodeSelector, ServiceSpec } from '../../model/spec/spec.js';
+import { isNodeList, type NodeSelector, type ServiceSpec } from '../../model/spec/spec.js';
 import { blueprintName, defaultPorts } from './ports.js';
 import type { Choice } from './question.js';
 import type { RecipeContext } from './recipe.js';
@@ -17,14 +17,14 @@ export const outside = 'outside';
 
 function mayOverlap(a: NodeSelector, b: NodeSelector, { nodes = [] }: RecipeContext): boolean {
   if (a === 'all' || b === 'all') return true;
-  if ('site' in a) return 'site' in b ? a.site === b.site : hasNodeIn(b, a.site);
-  if ('site' in b) return hasNodeIn(a, b.site);
-  const names = new Set(a);
-  return b.some((name) => names.has(name));
+  if (isNodeList(a)) return a.some((name) => mayInclude(b, name));
+  if (isNodeList(b)) return b.some((name) => mayInclude(a, name));
+  return a.site === undefined || b.site === undefined || a.site === b.site;
 
-  function hasNodeIn(names: readonly string[], site: string): boolean {
-    const elsewhere = new Set(nodes.flatMap((node) => (node.site === site ? [] : node.name)));
-    return names.some((name) => !elsewhere.has(name));
+  function mayInclude(selector: NodeSelector, name: string): boolean {
+    if (isNodeList(selector)) return selector.includes(name);
+    const node = nodes.find((one) => one.name === name);
+    return node === undefined || runsOn({ nodes: selector }, node);
   }
 }
 

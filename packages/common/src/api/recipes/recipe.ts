@@ -18,7 +18,7 @@ export interface RecipeContext {
   /** The nodes share a machine, as in the demo. Each needs its own address, and ports that don't need root. */
   readonly isOneMachine: boolean;
   /** The cluster's nodes. Default: they aren't known. */
-  readonly nodes?: readonly (Pick<NodeView, 'name' | 'site' | 'facts'> &
+  readonly nodes?: readonly (Pick<NodeView, 'name' | 'site' | 'labels' | 'facts'> &
     Partial<Pick<NodeView, 'address'>>)[];
 }
 

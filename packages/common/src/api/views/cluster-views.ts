@@ -25,6 +25,10 @@ export interface TokenView {
   readonly for?: 'controller';
   /** The only location at which nodes can join with it. Absent: any. */
   readonly site?: string;
+  /** The labels that its nodes get. Absent: none. */
+  readonly labels?: readonly string[];
+  /** Its nodes are ephemeral, and are forgotten when their hosts have been gone this long. Absent: they stay. */
+  readonly forgetAfter?: string;
 }
 
 /** A new join token. */

@@ -131,6 +131,10 @@ export interface ServiceCertificateView {
 export interface NodeView {
   readonly name: string;
   readonly site: string;
+  /** From its join token. Absent: none. */
+  readonly labels?: readonly string[];
+  /** It is ephemeral, and is forgotten when its host has been gone this long. Absent: it stays until it is removed. */
+  readonly forgetAfter?: string;
   /** Gossip address, host:port; empty until the node first connects. */
   readonly address: string;
   /** The IP address from `node.readdress`. Absent: automatic, or the node isn't connected. */

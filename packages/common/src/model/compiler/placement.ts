@@ -5,7 +5,7 @@ import { namedNodes } from '../spec/rename-nodes.js';
 import { orderServices } from '../spec/service-order.js';
 import type { ServiceSpec, Spec } from '../spec/spec.js';
 
-/** Nodes that no service names only differ by their site. */
+/** Nodes that no service names only differ by their site and labels. */
 const placementsIn = memoizeByIdentity((services: Spec['services']) => ({
   named: namedNodes({ services }),
   known: new Map<string, string>(),
@@ -18,7 +18,8 @@ export function placementOf({ services }: Pick<Spec, 'services'>, node: NodePlac
       .map((name) => placementOfService(name, services[name] ?? {}, node))
       .join();
   const { named, known } = placementsIn(services);
-  return getOrAdd(known, named.has(node.name) ? `${node.site} ${node.name}` : node.site, find);
+  const kind = node.labels ? `${node.site}/${node.labels.join()}` : node.site;
+  return getOrAdd(known, named.has(node.name) ? `${kind} ${node.name}` : kind, find);
 }
 
 const ranksIn = memoizeByIdentity(

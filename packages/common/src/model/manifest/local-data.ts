@@ -1,6 +1,7 @@
 import { isMapping } from '../../base/config/is-mapping.js';
 import type { Blueprint } from '../blueprint/blueprint.js';
 import { kindOf } from '../blueprint/kind.js';
+import type { BlueprintKind } from '../kinds/blueprint-kinds.js';
 import type { Params, ParamValue, ServiceSpec, Spec } from '../spec/spec.js';
 import { paramLayers } from './resolve-params.js';
 
@@ -45,6 +46,14 @@ export function declaresData(params: Params, shared: readonly string[]): boolean
 export function writtenVariants(service: ServiceSpec): Params[] {
   return paramLayers(service).map(({ params }) => ({ ...service.params, ...params }));
 }
+
+/** The kinds of blueprints that exist to keep data. */
+export const storeKinds: readonly BlueprintKind[] = [
+  'sql-database',
+  'key-value-store',
+  'directory-server',
+  'shared-folders',
+];
 
 /** Whether it is an application or a container with `nodeBoundData` on any node. */
 export function isNodeBound(service: ServiceSpec, blueprint: Blueprint | undefined): boolean {

@@ -6,6 +6,8 @@ import { compressContent, decompressContent } from './compressed-content.js';
 /** Where an enrolled node is, according to the controller. */
 export interface ListedNode {
   readonly site: string;
+  /** Absent: none. */
+  readonly labels?: readonly string[];
   /** See `normalHost`. Empty: the controller doesn't know it yet. */
   readonly host: string;
   /** Its address in a private network, if that isn't `host`. Only while the cluster uses it. */

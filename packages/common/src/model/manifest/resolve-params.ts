@@ -4,12 +4,14 @@ import { getOrAdd } from '../../base/maps.js';
 import { memoizeByIdentity } from '../../base/memoize.js';
 import type { Blueprint, ParameterSchema } from '../blueprint/blueprint.js';
 import { memoizeByService } from '../spec/intern-services.js';
-import type { Params, ParamValue, ServiceSpec, Spec } from '../spec/spec.js';
+import { isNodeList, type Params, type ParamValue, type ServiceSpec, type Spec } from '../spec/spec.js';
 
 /** The part of a node that selectors and overrides use. */
 export interface NodePlace {
   readonly name: string;
   readonly site: string;
+  /** From its join token. Absent: none. */
+  readonly labels?: readonly string[] | undefined;
 }
 
 /** Longer lists of nodes are looked up in a set, because callers ask for every node of the cluster. */
@@ -20,7 +22,10 @@ const setOf = memoizeByIdentity((names: readonly string[]) => new Set(names));
 export function runsOn(service: Pick<ServiceSpec, 'nodes'>, node: NodePlace): boolean {
   const { nodes } = service;
   if (nodes === 'all') return true;
-  if ('site' in nodes) return nodes.site === node.site;
+  if (!isNodeList(nodes)) {
+    const { site = node.site, labels = [] } = nodes;
+    return site === node.site && labels.every((label) => node.labels?.includes(label));
+  }
   return nodes.length <= longestSearched ? nodes.includes(node.name) : setOf(nodes).has(node.name);
 }
 

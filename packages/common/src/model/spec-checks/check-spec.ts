@@ -35,7 +35,7 @@ import { extendsMistake } from '../spec/extends.js';
 import { memoizeByService } from '../spec/intern-services.js';
 import { rolloutSections } from '../spec/rollout-settings.js';
 import { needsCycle } from '../spec/service-order.js';
-import type { CreateSpec, ServiceSpec, Spec } from '../spec/spec.js';
+import { type CreateSpec, filterOf, type ServiceSpec, type Spec } from '../spec/spec.js';
 import { mostServicesOnNode } from '../template/service-tags.js';
 import { createFindings, withCreated } from './check-create.js';
 import { checkCount, checkPeers, checkVoters } from './check-instances.js';
@@ -302,9 +302,10 @@ function checkNodes(
   if (Array.isArray(service.nodes)) {
     for (const [i, name] of service.nodes.entries())
       check('node', name, names, [...path, 'nodes', i], 'value');
-  } else if (typeof service.nodes === 'object' && 'site' in service.nodes) {
-    check('location', service.nodes.site, sites, [...path, 'nodes', 'site'], 'value');
   }
+  // The nodes of an autoscaling group may all be gone.
+  const { site, labels } = filterOf(service.nodes);
+  if (site !== undefined && !labels) check('location', site, sites, [...path, 'nodes', 'site'], 'value');
   for (const site of Object.keys(service.perSite ?? {}))
     check('location', site, sites, [...path, 'perSite', site], 'key');
   for (const name of Object.keys(service.perNode ?? {}))

@@ -12,11 +12,17 @@ const nodeName: JsonSchema = {
   expected: `a node's name: ${nodeNameExpected}`,
 };
 
+const label: JsonSchema = {
+  type: 'string',
+  pattern: nodeNamePattern,
+  expected: `a label: ${nodeNameExpected}`,
+};
+
 const params: JsonSchema = { type: 'object' };
 
 const nodes: JsonSchema = {
   type: ['string', 'array', 'object'],
-  expected: '"all", a list of node names, or a mapping {site: name}',
+  expected: '"all", a list of node names, or a mapping with site or labels',
   if: { type: 'string' },
   // biome-ignore lint/suspicious/noThenProperty: `then` is a keyword of JSON Schema
   then: { type: 'string', enum: ['all'] },
@@ -29,8 +35,11 @@ const nodes: JsonSchema = {
       // biome-ignore lint/suspicious/noThenProperty: `then` is a keyword of JSON Schema
       then: {
         type: 'object',
-        properties: { site: { type: 'string', minLength: 1 } },
-        required: ['site'],
+        properties: {
+          site: { type: 'string', minLength: 1 },
+          labels: { type: 'array', minItems: 1, uniqueItems: true, items: label },
+        },
+        minProperties: 1,
         additionalProperties: false,
       },
     },

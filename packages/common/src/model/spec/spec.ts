@@ -7,8 +7,24 @@ export type ParamValue =
 /** Parameter name to value. */
 export type Params = Readonly<Record<string, ParamValue>>;
 
-/** The nodes that run a service: all, a list of names, or those at a site. */
-export type NodeSelector = 'all' | readonly string[] | { readonly site: string };
+/** The nodes that run a service: all, a list of names, or those that pass a filter. */
+export type NodeSelector = 'all' | readonly string[] | NodeFilter;
+
+/** The nodes that are at this site, and have all of these labels. */
+export interface NodeFilter {
+  readonly site?: string;
+  readonly labels?: readonly string[];
+}
+
+/** Whether a selector names its nodes. */
+export function isNodeList(nodes: NodeSelector): nodes is readonly string[] {
+  return Array.isArray(nodes);
+}
+
+/** Empty for `all` and for a list. */
+export function filterOf(nodes: NodeSelector): NodeFilter {
+  return nodes === 'all' || isNodeList(nodes) ? {} : nodes;
+}
 
 /** When Shoal restarts a service after its host has updated its code. `safe`: if its clients can go elsewhere. */
 export type RestartAfterUpdates = 'safe' | 'always' | 'never';

@@ -10,6 +10,8 @@ export interface TemplateMember extends MemberView {
   /** Its own port, instead of the pool's: it is a temporary second copy, or the service is changing its port. */
   readonly port?: number;
   readonly site: string;
+  /** Absent: none. */
+  readonly labels?: readonly string[];
   /** Services that run there, except those for which it only votes. */
   readonly services: Readonly<Record<string, ServingHealth>>;
   /** Services that are draining there, so they get no new requests. */
@@ -42,6 +44,14 @@ export function servicesOfTags(tags: Readonly<Record<string, string>>): Record<s
     if (mark !== undefined && name !== '') services[name] = healths[mark] ?? 'unknown';
   }
   return services;
+}
+
+/** Where a member is. An agent replaces both tags by what the controller's list of nodes has. */
+export function placeOfTags({
+  site = '',
+  labels,
+}: Readonly<Record<string, string>>): Pick<TemplateMember, 'site' | 'labels'> {
+  return { site, ...(labels && { labels: labels.split(',') }) };
 }
 
 /** Parses the draining services from the gossip tag `drain`: names, or `*` for all. */

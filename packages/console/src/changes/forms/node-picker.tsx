@@ -1,4 +1,4 @@
-import type { NodeSelector } from '@shoal/common';
+import type { NodeFilter, NodeSelector } from '@shoal/common';
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import { cluster } from '../../data/state/cluster.js';
@@ -21,7 +21,15 @@ interface NodePickerProps {
   readonly onChange: (value: NodeSelector) => void;
 }
 
-/** Chooses all nodes, those of a site, or single ones. */
+function keyOf({ site, labels }: NodeFilter): string {
+  return [site && `site ${site}`, labels && `labels ${labels.join()}`].filter(Boolean).join(' ');
+}
+
+function filterText({ site, labels }: NodeFilter): string {
+  return `The nodes${site ? ` of location ${site}` : ''}${labels ? ` with the label ${labels.join(' and ')}` : ''}`;
+}
+
+/** Chooses all nodes, those of a site or with a label, or single ones. */
 export function NodePicker({
   label = 'Nodes',
   value,
@@ -31,9 +39,13 @@ export function NodePicker({
 }: NodePickerProps): JSX.Element {
   const nodes = [...useStore(cluster, (state) => state.nodes).values()];
   const [search, setSearch] = useState('');
-  const site = typeof value === 'object' && 'site' in value ? value.site : undefined;
   const chosen: readonly string[] | undefined = Array.isArray(value) ? value : undefined;
-  const sites = new Set([...nodes.map((node) => node.site), site ?? ''].filter((name) => name !== '').sort());
+  const filters = [
+    ...[...new Set(nodes.map(({ site }) => site))].sort().map((site) => ({ site })),
+    ...[...new Set(nodes.flatMap(({ labels = [] }) => labels))].sort().map((label) => ({ labels: [label] })),
+    ...(chosen || value === 'all' ? [] : [value as NodeFilter]),
+  ];
+  const byKey = new Map(filters.map((filter) => [keyOf(filter), filter]));
   const names = [...new Set([...nodes.map(({ name }) => name), ...(chosen ?? [])])].sort();
   const found = names.filter((name) => name.includes(search.trim()));
   const shown = found.filter((name, index) => index < mostShown || chosen?.includes(name));
@@ -44,15 +56,11 @@ export function NodePicker({
           label="Runs on"
           options={[
             ['all', 'All nodes'],
-            ...[...sites].map((name) => [`site ${name}`, `The nodes of location ${name}`] as const),
+            ...[...byKey].map(([key, filter]) => [key, filterText(filter)] as const),
             ['chosen', 'Chosen nodes…'],
           ]}
-          value={chosen ? 'chosen' : site === undefined ? 'all' : `site ${site}`}
-          onChange={(picked) =>
-            onChange(
-              picked === 'all' ? picked : picked === 'chosen' ? [] : { site: picked.slice('site '.length) },
-            )
-          }
+          value={chosen ? 'chosen' : value === 'all' ? value : keyOf(value as NodeFilter)}
+          onChange={(picked) => onChange(picked === 'all' ? picked : (byKey.get(picked) ?? []))}
           error={chosen ? undefined : error}
         />
       )}

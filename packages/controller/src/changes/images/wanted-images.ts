@@ -3,6 +3,7 @@ import {
   type BlueprintSet,
   type ContainerDefinition,
   type DocumentPath,
+  filterOf,
   type ImageReference,
   imageReferenceExpected,
   jsonObject,
@@ -103,8 +104,8 @@ function variantsOf(
   all: readonly ImageNode[],
 ): Variant[] {
   const { nodes: selector, perSite = {} } = service;
-  const ownSite = typeof selector === 'object' && 'site' in selector ? selector.site : '';
-  const future = [ownSite, ...Object.keys(perSite)].map((site) => ({ name: '', site }));
+  const { site: ownSite = '', labels } = filterOf(selector);
+  const future = [ownSite, ...Object.keys(perSite)].map((site) => ({ name: '', site, labels }));
   const running = [...all, ...future].filter((node) => runsOn(service, node));
   const variants = new Map<string, Variant & { nodes: ImageNode[] }>();
   for (const node of running.length > 0 ? running : [{ name: '', site: '' }]) {

@@ -5,6 +5,7 @@ import { awayMs } from '../../fleet/nodes/presence.js';
 export interface Host {
   readonly name: string;
   readonly site: string;
+  readonly labels?: readonly string[] | undefined;
   /** 0: unknown. */
   readonly memoryBytes: number;
   /**

@@ -79,7 +79,7 @@ export class Placer {
   /** All nodes, sorted by name. */
   hosts(): Host[] {
     const { nodes, drains, absences } = this.#deps;
-    return nodes.places().map(({ name, site }) => {
+    return nodes.places().map(({ name, site, labels }) => {
       const { isMissing, forMs } = absences.of(name);
       const stateOf = (): Host['state'] => {
         if (isMissing) return 'missing';
@@ -90,6 +90,7 @@ export class Placer {
       return {
         name,
         site,
+        labels,
         memoryBytes: Number(nodes.facts(name)['memoryBytes']) || 0,
         state: stateOf(),
         forMs,

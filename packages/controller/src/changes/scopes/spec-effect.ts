@@ -4,6 +4,7 @@ import {
   blueprintHash,
   callOf,
   canonicalJson,
+  filterOf,
   getOrAdd,
   inScope,
   mainPort,
@@ -29,19 +30,19 @@ export const noContent: RevisionContent = {
   secrets: {},
 };
 
-/** The nodes, and places for those that join later: one without a name at each site, and one at a new site. */
+/** The nodes, and places for those that join later: one without a name at each site, and one at a new site. Those have every label. */
 export function withFuturePlaces(
   nodes: readonly NodePlace[],
   contents: readonly RevisionContent[],
 ): NodePlace[] {
-  const named = contents
-    .flatMap(({ spec }) => Object.values(spec.services))
-    .flatMap(({ nodes: selector, perSite = {} }) => [
-      ...(typeof selector === 'object' && 'site' in selector ? [selector.site] : []),
-      ...Object.keys(perSite),
-    ]);
-  const sites = new Set([...nodes.map(({ site }) => site), ...named, '']);
-  return [...nodes, ...[...sites].map((site) => ({ name: '', site }))];
+  const services = contents.flatMap(({ spec }) => Object.values(spec.services));
+  const named = services.flatMap(({ nodes: selector, perSite = {} }) => [
+    filterOf(selector).site ?? '',
+    ...Object.keys(perSite),
+  ]);
+  const labels = [...new Set(services.flatMap(({ nodes: selector }) => filterOf(selector).labels ?? []))];
+  const sites = new Set([...nodes.map(({ site }) => site), ...named.filter(Boolean), '']);
+  return [...nodes, ...[...sites].map((site) => ({ name: '', site, ...(labels.length > 0 && { labels }) }))];
 }
 
 /** What a change affects outside a scope, now or when more nodes join, in words. `only`: the services to compare. */

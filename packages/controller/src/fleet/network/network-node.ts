@@ -2,7 +2,8 @@ import { type NetworkState__Output, type NodeWithAddress, normalHost, parseAddre
 import type { NodeDirectory } from '../nodes/node-directory.js';
 
 /** What is known about a node's part in the network. */
-export interface NetworkNode extends Required<NodeWithAddress> {
+export interface NetworkNode extends NodeWithAddress {
+  readonly address: string;
   /** Of its gossip; 0: unknown. */
   readonly port: number;
   readonly isConnected: boolean;
@@ -19,10 +20,10 @@ export type NetworkNodes = Pick<
 
 /** Sorted by name. An address that isn't known is empty. */
 export function networkNodes(nodes: NetworkNodes): NetworkNode[] {
-  return nodes.places().map(({ name, site }) => {
+  return nodes.places().map(({ name, site, labels }) => {
     const { host, port } = addressOf(nodes.reportedAddress(name));
     return {
-      ...{ name, site, address: normalHost(host), port },
+      ...{ name, site, ...(labels && { labels }), address: normalHost(host), port },
       isConnected: nodes.connection(name) !== null,
       isAble: nodes.facts(name)['firewall'] !== undefined,
       state: nodes.network(name),

@@ -10,10 +10,17 @@ import {
 import { revokeStored } from './revoke-stored.js';
 import type { RemovedNode } from './service-serials.js';
 
+/** As stored. */
+interface Revoked extends NodeCertificate {
+  readonly node: string;
+  /** The node was ephemeral, and was forgotten. */
+  readonly mayReturn?: boolean;
+}
+
 /** The certificates of nodes that were removed or renamed, by their serials. */
 export class NodeCertificates {
   readonly #store: Store;
-  #revoked = new Map<string, string>();
+  #revoked = new Map<string, Revoked>();
   #removed: readonly RemovedNode[] = [];
   readonly #renamed = new Map<string, string>();
   /** The certificates that nodes have connected with, by name. */
@@ -25,8 +32,8 @@ export class NodeCertificates {
 
   /** Reads the revoked certificates. */
   async load(): Promise<void> {
-    const revoked = await listJson<{ serial: string; node: string }>(this.#store, keys.revoked);
-    this.#revoked = new Map(revoked.map(({ serial, node }) => [serial, node]));
+    const revoked = await listJson<Revoked>(this.#store, keys.revoked);
+    this.#revoked = new Map(revoked.map((one) => [one.serial, one]));
     this.#removed = await listJson<RemovedNode>(this.#store, keys.removedNodes);
   }
 
@@ -56,10 +63,10 @@ export class NodeCertificates {
   }
 
   /** See `revokeStored`. */
-  async revoke(node: string): Promise<void> {
-    const { certificates, removed } = await revokeStored(this.#store, node, this.#usedBy(node));
+  async revoke(node: string, mayReturn = false): Promise<void> {
+    const { certificates, removed } = await revokeStored(this.#store, node, this.#usedBy(node), mayReturn);
     this.#removed = [...this.#removed, ...removed];
-    for (const { serial } of certificates) this.#revoked.set(serial, node);
+    for (const one of certificates) this.#revoked.set(one.serial, { ...one, node, mayReturn });
     this.#used.delete(node);
   }
 
@@ -67,13 +74,30 @@ export class NodeCertificates {
     return this.#revoked.has(serial);
   }
 
+  /** Whether this certificate's node was only forgotten. */
+  mayReturn(serial: string): boolean {
+    return this.#revoked.get(serial)?.mayReturn === true;
+  }
+
+  /** Deletes some revocations of forgotten nodes whose certificates have expired. A group would add them without end. */
+  async prune(now: number): Promise<void> {
+    const over = [...this.#revoked.values()]
+      .filter((one) => one.mayReturn && one.notAfter < now)
+      .slice(0, 100);
+    if (over.length === 0) return;
+    await this.#store.transact({
+      writes: over.map(({ serial }) => ({ type: 'delete', key: keys.revokedSerial(serial) })),
+    });
+    for (const { serial } of over) this.#revoked.delete(serial);
+  }
+
   /** The present name of a certificate's node; undefined if that was never renamed. */
   presentName(serial: string): string | undefined {
     return this.#renamed.get(serial);
   }
 
-  /** Names of nodes that were ever removed. */
+  /** Names of nodes that were ever removed, except ephemeral ones. */
   removedNames(): string[] {
-    return [...this.#revoked.values()];
+    return [...this.#revoked.values()].flatMap(({ node, mayReturn }) => (mayReturn ? [] : node));
   }
 }

@@ -1,5 +1,6 @@
 import {
   type DriftView,
+  formatDuration,
   type HashView,
   type MemberState,
   type NetworkState__Output,
@@ -87,6 +88,8 @@ export function nodeView(node: KnownNode): NodeView {
   };
   const needsUpgrade = view.agentVersion && upgradeNeeded(view.agentVersion);
   if (needsUpgrade) view.needsUpgrade = needsUpgrade;
+  if (record.labels) view.labels = record.labels;
+  if (record.ephemeral) view.forgetAfter = formatDuration(record.ephemeral.forgetAfterMs);
   if (node.chosenAddress) view.chosenAddress = node.chosenAddress;
   if (record.pendingSite) view.pendingSite = record.pendingSite;
   if (isReadmitted(record, view.certificateExpiresAt)) view.isReadmitted = true;
@@ -119,6 +122,11 @@ function runningRevision(measured: MeasuredState, desired: HashView | null): num
   return desired !== null && desired.hash === measured.runningHash
     ? desired.revision
     : measured.runningRevision;
+}
+
+/** Whether it is an ephemeral node whose host is gone, which is no fault. */
+export function hasDeparted({ forgetAfter, status, member }: NodeView): boolean {
+  return forgetAfter !== undefined && (status === 'down' || member === 'dead');
 }
 
 /** The drift of all these nodes, in their order. */

@@ -137,6 +137,15 @@ export class Nodes extends NodeDirectory {
     entry.session?.removed();
   }
 
+  /** Like `remove`, but its host can enroll again by itself. */
+  async forget(name: string): Promise<void> {
+    const entry = this.entry(name);
+    await this.certificates.revoke(name, true);
+    this.#forget(name);
+    entry.session?.close();
+    await this.certificates.prune(this.#deps.now());
+  }
+
   /** Call this after storing a node under another name. Returns its connection, which the caller must close. */
   renamed(from: string, record: NodeRecord): Session | null {
     const entry = this.entry(from);

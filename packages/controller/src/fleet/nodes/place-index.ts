@@ -45,6 +45,13 @@ export class PlaceIndex {
 }
 
 /** What a node's manifest depends on. */
-export function placeOf({ name, site, formerNames, inherits }: NodeRecord): NodePlace {
-  return { name, site, ...(formerNames && { formerNames }), ...(inherits && { inherits }) };
+export function placeOf({ name, site, labels, ephemeral, formerNames, inherits }: NodeRecord): NodePlace {
+  return {
+    name,
+    site,
+    ...(labels && { labels }),
+    ...(ephemeral && { isEphemeral: true }),
+    ...(formerNames && { formerNames }),
+    ...(inherits && { inherits }),
+  };
 }

@@ -16,6 +16,7 @@ const attempts = 20;
 /**
  * Deletes a node from the store and revokes its certificates, including one that was issued just now. Returns
  * them, and those of its services. `used`: those that it connected with, which a restored record may lack.
+ * `mayReturn`: its host can enroll again with the same token.
  *
  * @throws ShoalError `conflict` if its record kept changing
  */
@@ -23,6 +24,7 @@ export async function revokeStored(
   store: Store,
   name: string,
   used: readonly NodeCertificate[],
+  mayReturn = false,
 ): Promise<{ certificates: readonly NodeCertificate[]; removed: readonly RemovedNode[] }> {
   const own = [keys.node(name), keys.target(name), keys.drain(name), keys.report(name), keys.nodeAhead(name)];
   for (let attempt = 0; attempt < attempts; attempt += 1) {
@@ -40,7 +42,11 @@ export async function revokeStored(
         ...[...own, keys.serviceSerials(id)].map((key) => ({ type: 'delete', key }) as const),
         ...removed.map((one) => putJson(keys.removedNode(id), one)),
         ...certificates.map((certificate) =>
-          putJson(keys.revokedSerial(certificate.serial), { ...certificate, node: name }),
+          putJson(keys.revokedSerial(certificate.serial), {
+            ...certificate,
+            node: name,
+            ...(mayReturn && { mayReturn }),
+          }),
         ),
       ],
     });

@@ -6,7 +6,7 @@ import { ChangeWatch, type ChangeWatchDeps } from './change-watch.js';
 import { Topology } from './topology.js';
 
 const blueprints = await loadBlueprints([builtinBlueprintsDir()]);
-const places = ['a', 'b'].map((name) => ({ name, site: 'default', labels: {} }));
+const places = ['a', 'b'].map((name) => ({ name, site: 'default' }));
 type Place = (typeof places)[number];
 
 const app = (version: number, params: object = {}) => ({

@@ -72,7 +72,7 @@ export class CallerCluster {
   constructor(topology: Topology) {
     const { spec } = topology.content;
     const places = Object.values(spec.services).flatMap(({ nodes }) =>
-      (nodes as string[]).map((name) => ({ name, site: 'one', labels: {} })),
+      (nodes as string[]).map((name) => ({ name, site: 'one' })),
     );
     const running = { process: 'running', health: 'healthy', detail: '', startedAt: -3_600_000, restarts: 0 };
     for (const place of places)

@@ -4,6 +4,7 @@ import {
   hashSecret,
   type Identity,
   type Logger,
+  type NodePlace,
   ShoalError,
   upgradeNeeded,
   validateNodeName,
@@ -21,6 +22,7 @@ import {
   nameTaken,
   withCertificate,
 } from '../../records/cluster/node-record.js';
+import { RefusedHosts } from './refused-hosts.js';
 import type { TokenRecord, Tokens } from './tokens.js';
 
 const dayMs = 86_400_000;
@@ -44,7 +46,11 @@ export interface EnrollmentDeps {
   /** Rejects if a name that no node has can't be used yet. Default: all can. */
   readonly checkName?: (name: string) => Promise<void>;
   /** The services that must not start empty on a new host in this place. Default: none. */
-  readonly inheritedBy?: (place: { name: string; site: string }) => readonly string[];
+  readonly inheritedBy?: (place: NodePlace) => readonly string[];
+  /** Why the spec allows no ephemeral node in this place. Default: it does. */
+  readonly conflictOf?: (place: NodePlace) => string | undefined;
+  /** Removes an ephemeral node if its host is gone, and returns whether it did. */
+  readonly forget?: (name: string) => Promise<boolean>;
   /** Called after storing a record. */
   readonly stored: (record: NodeRecord) => void;
 }
@@ -59,10 +65,12 @@ export interface EnrollmentOptions {
 export class Enrollment {
   readonly #deps: EnrollmentDeps;
   readonly #options: EnrollmentOptions;
+  readonly refusals: RefusedHosts;
 
   constructor(deps: EnrollmentDeps, options: EnrollmentOptions) {
     this.#deps = deps;
     this.#options = options;
+    this.refusals = new RefusedHosts(options.now);
   }
 
   /**
@@ -77,25 +85,39 @@ export class Enrollment {
    * signing request), `resource_exhausted` (license)
    */
   async enroll(request: EnrollRequest__Output, gossipSeeds: readonly string[]): Promise<Identity> {
-    const { cluster, store, tokens, growth, logger } = this.#deps;
-    checkRequest(request, cluster.id);
+    checkRequest(request, this.#deps.cluster.id);
+    try {
+      const identity = await this.#enroll(request, gossipSeeds);
+      this.refusals.joined(request.node);
+      return identity;
+    } catch (thrown) {
+      this.refusals.refused(request.node, ShoalError.from(thrown));
+      throw thrown;
+    }
+  }
+
+  async #enroll(request: EnrollRequest__Output, gossipSeeds: readonly string[]): Promise<Identity> {
+    const { store, tokens, growth, logger } = this.#deps;
     const { node: name } = request;
-    const place = { name, site: request.site === '' ? 'default' : request.site };
     for (let attempt = 0; attempt < attempts; attempt += 1) {
       const present = await getJson<NodeRecord>(store, keys.node(name));
       const repeated = present !== undefined && isSameRequest(present.value, request);
       const token = await tokens.find(request.secret, repeated);
       if (repeated) return this.renew(name, request.csrPem, gossipSeeds);
+      const { id, labels, forgetAfterMs } = token.value;
+      const place = { name, site: request.site || 'default', ...(labels && { labels }) };
       checkTokenSite(token.value, place.site);
       checkVersion(request);
-      if (name === controllerName || present !== undefined) throw nameTaken(name);
+      if (forgetAfterMs) this.#checkEphemeral(place);
+      if (present?.value.ephemeral?.token === id) await this.#replace(name);
+      else if (name === controllerName || present !== undefined) throw nameTaken(name);
       await this.#deps.checkName?.(name);
       growth.check(place);
       const issued = await this.#issue(name, request.csrPem);
       const inherits = this.#deps.inheritedBy?.(place) ?? [];
       const record: NodeRecord = {
-        name,
-        site: place.site,
+        ...place,
+        ...(forgetAfterMs && { ephemeral: { token: id, forgetAfterMs } }),
         ...(inherits.length > 0 && { inherits }),
         enrolledAt: this.#options.now(),
         agentVersion: request.agentVersion.slice(0, 100),
@@ -104,11 +126,24 @@ export class Enrollment {
       };
       const isStored = await growth.enroll(place, () => this.#store(record, token));
       if (!isStored) continue;
-      logger.info({ node: name, site: record.site, by: token.value.id }, 'node enrolled');
+      logger.info({ node: name, site: record.site, by: id }, 'node enrolled');
       return this.#identity(name, issued.certificatePem, gossipSeeds);
     }
     throw new ShoalError('enrolment-busy', 'Too many hosts are enrolling with this token at the same time', {
       hint: 'Try again.',
+    });
+  }
+
+  #checkEphemeral(place: NodePlace): void {
+    const conflict = this.#deps.conflictOf?.(place);
+    if (conflict !== undefined) throw new ShoalError('node-not-ephemeral', conflict);
+  }
+
+  /** Frees the name for the next host of the same group. */
+  async #replace(name: string): Promise<void> {
+    if (await this.#deps.forget?.(name)) return;
+    throw new ShoalError('node-name-in-use', `The node "${name}" is still running on another host`, {
+      hint: 'Give each host its own name: node.name in agent.yaml.',
     });
   }
 

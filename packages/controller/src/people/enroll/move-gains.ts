@@ -14,8 +14,10 @@ export function moveGains(node: NodePlace, site: string, contents: readonly Revi
   const names = [node, ...(node.formerNames ?? [])].map(({ name }) => name);
   const gains = [...contents, ...contents.map(asWritten)].flatMap((content) =>
     names.flatMap((name) => {
-      const present = new Set(givenAt(content, { name, site: node.site }).map(({ id }) => id));
-      return givenAt(content, { name, site }).flatMap(({ id, label }) => (present.has(id) ? [] : label));
+      const present = new Set(givenAt(content, { ...node, name }).map(({ id }) => id));
+      return givenAt(content, { ...node, name, site }).flatMap(({ id, label }) =>
+        present.has(id) ? [] : label,
+      );
     }),
   );
   return [...new Set(gains)].sort();

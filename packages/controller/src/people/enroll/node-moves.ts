@@ -54,7 +54,7 @@ export class NodeMoves {
   async seen(node: string, reported: string): Promise<void> {
     const record = this.#deps.nodes.record(node);
     if (record === undefined) return;
-    const site = isSiteName(reported) ? reported : record.site;
+    const site = isSiteName(reported) && !record.ephemeral ? reported : record.site;
     if (site === record.site && record.pendingSite === undefined && !this.#waiting.has(node)) return;
     this.#waiting.set(node, site);
     try {
@@ -136,7 +136,9 @@ export class NodeMoves {
       input,
       outcome: 'ok',
     });
-    await growth.move({ name, site }, () => this.#update(name, { site }, [audit]));
+    await growth.move({ name, site, labels: this.#deps.nodes.record(name)?.labels }, () =>
+      this.#update(name, { site }, [audit]),
+    );
     logger.info({ node: name, site }, 'node moved to another location');
     // Its old site may be free now, so that other nodes can move.
     this.#tryAgain();

@@ -2,6 +2,7 @@ import { randomBytes } from 'node:crypto';
 import {
   type ErrorReason,
   encodeJoinToken,
+  formatDuration,
   hashSecret,
   nearest,
   ShoalError,
@@ -29,6 +30,10 @@ export interface TokenRecord {
   readonly for?: 'controller';
   /** The only site at which nodes can join with it. Absent: any. */
   readonly site?: string;
+  /** The labels of its nodes, sorted. Absent: none. */
+  readonly labels?: readonly string[];
+  /** Absent: its nodes aren't ephemeral. */
+  readonly forgetAfterMs?: number;
   /** Hash of the secret of the new controller that used it. */
   readonly usedBy?: string;
   /** A controller's token ends with its creator's rights. */
@@ -48,6 +53,8 @@ function tokenView(record: TokenRecord, now: number): TokenView {
     state: stateOf(record, now),
     ...(record.for && { for: record.for }),
     ...(record.site && { site: record.site }),
+    ...(record.labels && { labels: record.labels }),
+    ...(record.forgetAfterMs && { forgetAfter: formatDuration(record.forgetAfterMs) }),
   };
 }
 
@@ -107,6 +114,8 @@ export class Tokens {
     uses: number;
     createdBy: string;
     site?: string | undefined;
+    labels?: readonly string[];
+    forgetAfterMs?: number;
     for?: 'controller';
     origin?: TokenRecord['origin'];
   }): Promise<TokenView & { token: string }> {
@@ -123,6 +132,8 @@ export class Tokens {
       used: 0,
       revokedAt: null,
       ...(options.site && { site: options.site }),
+      ...(options.labels && { labels: options.labels }),
+      ...(options.forgetAfterMs && { forgetAfterMs: options.forgetAfterMs }),
       ...(options.for && { for: options.for, origin: options.origin }),
     };
     await this.#store.transact({ writes: [putJson(keys.token(record.secretHash), record)] });

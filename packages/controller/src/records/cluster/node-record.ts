@@ -16,6 +16,10 @@ export interface NodeCertificate {
 /** A node as stored, key `nodes/<name>`. */
 export interface NodeRecord extends NamedNode {
   readonly site: string;
+  /** From its join token, sorted. Absent: none. */
+  readonly labels?: readonly string[];
+  /** It belongs to an autoscaling group, which joins with the token of this ID. Absent: it stays until it is removed. */
+  readonly ephemeral?: { readonly token: string; readonly forgetAfterMs: number };
   /** The site that its agent reports, if moving there needs approval. */
   readonly pendingSite?: string;
   readonly enrolledAt: number;

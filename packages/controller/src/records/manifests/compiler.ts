@@ -99,7 +99,7 @@ export class SpecCompiler {
   compile(node: NodePlace): CompiledManifest | ShoalError {
     // A renamed node keeps what earlier revisions gave it, for example when a rollout is undone.
     const former = this.#revision === 0 ? undefined : formerNameAt(node, this.#revision);
-    const shared = this.#shared({ name: former?.name ?? node.name, site: node.site });
+    const shared = this.#shared({ name: former?.name ?? node.name, site: node.site, labels: node.labels });
     if (ShoalError.is(shared)) return shared;
     const { services: all } = shared.manifest;
     const services = node.inherits ? withInheritedData(all, node.inherits) : all;

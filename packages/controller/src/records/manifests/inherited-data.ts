@@ -13,19 +13,13 @@ import {
   runsOn,
   type ServiceSpec,
   type Spec,
+  storeKinds,
 } from '@shoal/common';
-
-const stores: readonly BlueprintKind[] = [
-  'sql-database',
-  'key-value-store',
-  'directory-server',
-  'shared-folders',
-];
 
 /** The parameter `offSite` of a service that checks for its data before it starts. */
 function guarded(kind: BlueprintKind, { offSite }: Params = {}): Params | undefined {
   const settings = isMapping(offSite) ? (offSite as Params) : {};
-  return stores.includes(kind) || settings['isGuarded'] ? settings : undefined;
+  return storeKinds.includes(kind) || settings['isGuarded'] ? settings : undefined;
 }
 
 /**

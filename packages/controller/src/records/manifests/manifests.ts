@@ -34,7 +34,9 @@ import type { RevisionRecord, Revisions } from './revisions.js';
 /** A node's name and site. */
 export interface NodePlace extends NamedNode {
   readonly site: string;
-  /** See `NodeRecord`. */
+  /** See `NodeRecord`, also for the next two. */
+  readonly labels?: readonly string[] | undefined;
+  readonly isEphemeral?: true;
   readonly inherits?: readonly string[];
 }
 

@@ -12,6 +12,8 @@ export interface CallersOptions {
   readonly caPem: string;
   /** Whether the certificate with this serial was revoked. */
   readonly isRevoked: (serial: string) => boolean;
+  /** Whether a revoked one belongs to an ephemeral node that was forgotten. Default: none does. */
+  readonly mayReturn?: (serial: string) => boolean;
   /** The present name of the certificate's node, if that was renamed. Default: none was. */
   readonly presentName?: (serial: string) => string | undefined;
   /** Whether a node with this name is enrolled. */
@@ -91,7 +93,7 @@ export class Callers {
    */
   wasRemoved(call: AuthenticatedCall): boolean {
     const { kind, serial } = this.#holder(call);
-    return kind === 'node' && this.#options.isRevoked(serial);
+    return kind === 'node' && this.#options.isRevoked(serial) && !this.#options.mayReturn?.(serial);
   }
 
   /**
@@ -104,6 +106,9 @@ export class Callers {
   }
 
   #unlessRevoked(principal: Principal): Principal {
+    // Its agent answers this by enrolling again.
+    if (this.#options.mayReturn?.(principal.serial))
+      throw new ShoalError('node-not-enrolled', `Node "${principal.name}" was forgotten`);
     if (this.#options.isRevoked(principal.serial)) {
       throw new ShoalError(
         'client-certificate-revoked',

@@ -1,21 +1,9 @@
-import { type ClusterOperations, parseDuration, ShoalError } from '@shoal/common';
+import type { ClusterOperations } from '@shoal/common';
 import { rightsOf } from '../../people/access/rights.js';
+import { tokenTerms } from '../../people/enroll/token-terms.js';
 import type { Rows } from '../../records/feature/rows.js';
 import type { CoreOperationDeps } from './deps.js';
 import { watchCluster } from './watches.js';
-
-const minuteMs = 60_000;
-const dayMs = 86_400_000;
-
-/** Shortest and longest validity of a join token. */
-const tokenTtl = { least: minuteMs, most: 30 * dayMs };
-
-function ttlOf(text: string): number {
-  const ttl = parseDuration(text);
-  if (ttl >= tokenTtl.least && ttl <= tokenTtl.most) return ttl;
-  const message = `ttl: expected 1m to 30d, found ${text}`;
-  throw new ShoalError('token-ttl-out-of-range', message, { problems: [{ path: '/ttl', message }] });
-}
 
 function drainOf({ name, service }: { name: string; service?: string }): Record<string, string> {
   return { name, ...(service === undefined ? {} : { service }) };
@@ -48,9 +36,8 @@ export const clusterOperations: Rows<ClusterOperations, CoreOperationDeps> = {
     summary: 'Create a join token for new nodes',
     role: 'admin',
     http: { method: 'POST', path: '/tokens' },
-    audit: { input: ({ ttl = '1h', uses = 1, site }) => ({ ttl, uses, ...(site && { site }) }) },
-    run: ({ ttl = '1h', uses = 1, site }, { parts, actor }) =>
-      parts.tokens.create({ ttlMs: ttlOf(ttl), uses, ...(site && { site }), createdBy: actor.name }),
+    audit: { input: (input) => ({ ...(!input.ephemeral && { ttl: '1h', uses: 1 }), ...input }) },
+    run: (input, { parts, actor }) => parts.tokens.create({ ...tokenTerms(input), createdBy: actor.name }),
   },
   'token.list': {
     summary: 'List join tokens, without their secrets',

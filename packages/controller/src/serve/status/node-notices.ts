@@ -11,6 +11,7 @@ import {
   retryText,
   seeAction,
 } from '@shoal/common';
+import { hasDeparted } from '../../fleet/nodes/node-view.js';
 import { memberState } from './service-members.js';
 
 type Draft = Omit<NoticeDraft, 'subject'>;
@@ -22,6 +23,7 @@ export function nodeNotices(
   hasService: (service: string) => boolean = () => true,
 ): Notice[] {
   const { name } = node;
+  if (hasDeparted(node)) return [];
   const failedAt = node.failed?.failure.service;
   return [
     ...leaseDraft(node),
@@ -95,8 +97,8 @@ function reachDraft(node: NodeView): Draft[] {
     return [
       {
         code: status === 'down' ? 'node-down' : 'node-unreachable',
-        // A drained node is expected to stop.
-        severity: node.drainAsked.includes('*') ? 'info' : 'warning',
+        // A drained or ephemeral node is expected to stop.
+        severity: node.drainAsked.includes('*') || node.forgetAfter ? 'info' : 'warning',
         text,
         at: lastSeenAt,
         actions: [show(node)],

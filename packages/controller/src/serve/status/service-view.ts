@@ -12,6 +12,7 @@ import {
   type TrafficFigures,
   votersOf,
 } from '@shoal/common';
+import { hasDeparted } from '../../fleet/nodes/node-view.js';
 import type { RecentTraffic, StatStorage } from '../../observe/telemetry/storage.js';
 import { type FoundBackend, noRequests } from './service-backends.js';
 import { memberState } from './service-members.js';
@@ -105,7 +106,7 @@ function membersOf(
   const stillRuns = ({ services, status }: NodeView): boolean =>
     services.some((one) => one.service === name) && (service.count === undefined || status !== 'down');
   return nodes
-    .filter((node) => runsOn(service, node) || stillRuns(node))
+    .filter((node) => !hasDeparted(node) && (runsOn(service, node) || stillRuns(node)))
     .map((node) => ({
       node: node.name,
       site: node.site,

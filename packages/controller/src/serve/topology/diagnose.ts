@@ -1,4 +1,5 @@
 import { getOrAdd, memoizeByIdentity, type Notice, type TopologyEdge } from '@shoal/common';
+import { hasDeparted } from '../../fleet/nodes/node-view.js';
 import { traceCauses } from '../../observe/causes/trace-causes.js';
 import type { Vertex } from './graph.js';
 import { type Instance, type Instances, isLost } from './instances.js';
@@ -94,7 +95,9 @@ export function keyOf(cause: Cause): string {
 }
 
 function lostNodes({ nodes }: Snapshot): ReadonlyMap<string, Cause> {
-  const names = [...nodes.values()].filter(isLost).map(({ name }) => name);
+  const names = [...nodes.values()]
+    .filter((node) => isLost(node) && !hasDeparted(node))
+    .map(({ name }) => name);
   const all: Cause = { kind: 'nodes', nodes: names };
   return new Map(
     names.map((name) => [name, names.length > mostSingleNodes ? all : { kind: 'nodes', nodes: [name] }]),

@@ -1,8 +1,10 @@
 import {
   getOrAdd,
+  isNodeList,
   listed,
   type NodeView,
   plainText,
+  runsOn,
   type ServiceSpec,
   type TopologyEdge,
   type TopologyVertex,
@@ -31,7 +33,7 @@ export interface Server {
   readonly node: string | undefined;
 }
 
-type Node = Pick<NodeView, 'name' | 'site' | 'address'>;
+type Node = Pick<NodeView, 'name' | 'site' | 'labels' | 'address'>;
 
 /** Which entries, services and outside servers there are, and what each of them uses. */
 export class Graph {
@@ -40,7 +42,6 @@ export class Graph {
   readonly services: Map<string, ServiceVertex> = new Map();
   readonly #nodes: ReadonlyMap<string, Node>;
   readonly #nodeAt: (address: string) => string | undefined;
-  readonly #sites = new Map<string, string[]>();
   /** By node. */
   readonly #placed = new Map<string, ServiceVertex[]>();
   /** By sender and address; for servers with a host name also by sender and port. */
@@ -51,7 +52,6 @@ export class Graph {
   constructor(wirings: ReadonlyMap<string, Wiring>, nodes: readonly Node[]) {
     this.#nodes = new Map(nodes.map((node) => [node.name, node]));
     this.#nodeAt = nodesByAddress(nodes);
-    for (const { name, site } of nodes) getOrAdd(this.#sites, site, () => []).push(name);
     for (const [name, wiring] of wirings) this.#addService(name, wiring);
     for (const service of this.services.values()) {
       for (const link of service.wiring.links)
@@ -63,8 +63,8 @@ export class Graph {
 
   /** The names of the nodes that should run a service. */
   nodesOf({ nodes }: ServiceSpec): readonly string[] {
-    if (nodes === 'all') return [...this.#nodes.keys()];
-    return 'site' in nodes ? (this.#sites.get(nodes.site) ?? []) : nodes;
+    if (isNodeList(nodes)) return nodes;
+    return [...this.#nodes.values()].filter((node) => runsOn({ nodes }, node)).map(({ name }) => name);
   }
 
   /** Finds the server that a service on a node was seen to use, and adds the edge if the spec doesn't show it. */

@@ -1,4 +1,5 @@
 import { getOrAdd, groupBy, type NodeView, plainText, type TopologyInstance } from '@shoal/common';
+import { hasDeparted } from '../../fleet/nodes/node-view.js';
 import {
   addCounts,
   countBy,
@@ -52,7 +53,7 @@ export function instancesOf(snapshot: Snapshot): Instances {
     const own = new Map<string, Instance>();
     for (const node of graph.nodesOf(vertex.wiring.spec)) {
       const view = nodes.get(node);
-      if (view !== undefined) own.set(node, reported(name, view, snapshot));
+      if (view !== undefined && !hasDeparted(view)) own.set(node, reported(name, view, snapshot));
     }
     if (own.size > 0 || snapshot.hasAllNodes) instances.set(vertex, own);
   }

@@ -100,8 +100,8 @@ export class HostChecks {
   ): Promise<(host: NodeWithAddress) => Promise<InboundPort[]>> {
     const { nodes, manifests, network } = this.#deps;
     const all = new Map(hosts.map((host) => [host.name, host]));
-    for (const { name, site, address } of nodes.views())
-      if (address !== '') all.set(name, { name, site, address: parseAddress(address, 0).host });
+    for (const { name, site, labels, address } of nodes.views())
+      if (address !== '') all.set(name, { name, site, labels, address: parseAddress(address, 0).host });
     const numbers = [...new Set(revisions)].filter((revision) => revision > 0);
     const contents = await Promise.all(numbers.map((revision) => manifests.content(revision)));
     const finders = contents.map(({ spec, blueprints }) => specInbound(spec, blueprints, [...all.values()]));

@@ -93,13 +93,14 @@ export class NodeListSender {
   /** The address comes from the node's own link, because any member can claim one in the gossip. */
   #listing(name: string): ListedNode | undefined {
     const { nodes, membership, network } = this.#deps;
-    const site = nodes.place(name)?.site;
+    const { site, labels } = nodes.place(name) ?? {};
     if (site === undefined) return undefined;
     const reported = hostOf(nodes.reportedAddress(name));
     // A hello has gossip.advertise, which can be a name that isn't resolved yet.
     const isName = reported !== '' && isIP(reported) === 0;
     return {
       site,
+      ...(labels && { labels }),
       host: isName ? hostOf(membership.member(name)?.address) : reported,
       ...network.listing(name),
     };
@@ -120,8 +121,8 @@ function withoutSharedAddresses(
   return new Map(
     [...listed].map(([name, node]) => {
       if ((users.get(node.host)?.length ?? 0) < 2) return [name, node];
-      const { site, host, key } = node;
-      return [name, { site, host, ...(key && isConnected(name) && { key }) }];
+      const { site, labels, host, key } = node;
+      return [name, { site, ...(labels && { labels }), host, ...(key && isConnected(name) && { key }) }];
     }),
   );
 }

@@ -3,8 +3,9 @@ import { type ListedNode, type NetworkPlan, type SignedNodeList, sha256, signNod
 type Nodes = ReadonlyMap<string, ListedNode>;
 
 export function isSameListing(a: ListedNode | undefined, b: ListedNode | undefined): boolean {
-  return (['site', 'host', 'privateHost', 'isTranslated', 'key'] as const).every(
-    (part) => a?.[part] === b?.[part],
+  return (
+    a?.labels?.join() === b?.labels?.join() &&
+    (['site', 'host', 'privateHost', 'isTranslated', 'key'] as const).every((part) => a?.[part] === b?.[part])
   );
 }
 

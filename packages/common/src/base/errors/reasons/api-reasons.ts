@@ -52,7 +52,7 @@ export const apiReasons = {
   'content-type-unsupported': 'invalid_input',
   /** The input doesn't fit the operation. The field `problems` lists each mistake. */
   'input-invalid': 'invalid_input',
-  /** The token's lifetime must be between 1 minute and 30 days. */
+  /** The token's lifetime is too short or too long. The message has the limits. */
   'token-ttl-out-of-range': 'invalid_input',
   /** The API token is incomplete, was altered, or is another kind of token. */
   'api-token-malformed': 'unauthenticated',

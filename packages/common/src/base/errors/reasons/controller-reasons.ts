@@ -262,6 +262,10 @@ export const controllerReasons = {
   'node-unknown': 'not_found',
   /** A node with this name is already enrolled. */
   'node-name-taken': 'already_exists',
+  /** An ephemeral node with this name is still running. The name is free once that is down. */
+  'node-name-in-use': 'unavailable',
+  /** The spec would give this ephemeral node data, or names it. */
+  'node-not-ephemeral': 'failed_precondition',
   /** This name is reserved for the controller. */
   'node-name-reserved': 'already_exists',
   /** The node hasn't asked to move to that location. Set `node.site` in its `agent.yaml` first. */

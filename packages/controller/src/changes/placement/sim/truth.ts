@@ -1,10 +1,11 @@
+import { isNodeList } from '@shoal/common';
 import type { Answer, Answers, SimNode, SimService, World } from './world.js';
 
 /** Which services are on a node. */
 export type Tenants = (node: SimNode) => readonly SimService[];
 
 export function allows({ nodes }: SimService, node: SimNode): boolean {
-  return nodes === 'all' || ('site' in nodes ? nodes.site === node.site : nodes.includes(node.name));
+  return nodes === 'all' || (isNodeList(nodes) ? nodes.includes(node.name) : nodes.site === node.site);
 }
 
 export function portOf(service: SimService, node: SimNode): number {

@@ -1,4 +1,5 @@
 import { drainCovers, listed, type NodeView, plainText, type ServiceStatusView } from '@shoal/common';
+import { hasDeparted } from '../../../fleet/nodes/node-view.js';
 import { nodesByAddress } from '../../../fleet/nodes/nodes-by-address.js';
 import type { MeasuredCondition } from '../alert-codes.js';
 import type { Facts } from '../facts.js';
@@ -22,7 +23,7 @@ export function nodesDown(nodes: readonly NodeView[]): readonly MeasuredConditio
     const { name, status, services } = node;
     const about = { subject: { kind: 'node', name }, nodes: [name] } as const;
     if (status === 'down') {
-      if (node.drainAsked.includes('*')) return [];
+      if (node.drainAsked.includes('*') || hasDeparted(node)) return [];
       return [{ ...about, code: 'node-down', text: `Node ${name} is down` }];
     }
     // A change in progress has its own gate.
@@ -49,7 +50,9 @@ export function backendsDown({
   backendServices,
 }: Pick<Facts, 'backendServices' | 'samples' | 'nodes' | 'now'>): readonly MeasuredCondition[] {
   const nodeAt = nodesByAddress(nodes);
-  const stopping = new Set(nodes.filter(isStopping).map(({ name }) => name));
+  const stopping = new Set(
+    nodes.filter((node) => isStopping(node) || hasDeparted(node)).map(({ name }) => name),
+  );
   const down = new Map<string, { readonly addresses: Set<string>; readonly balancers: Set<string> }>();
   const statuses = new Map<string, number>();
   for (const { node, at, values } of samples) {

@@ -1262,6 +1262,16 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
         type: 'string',
         description: 'The only location at which nodes can join with it. Absent: any.',
       },
+      labels: {
+        type: 'array',
+        items: { type: 'string' },
+        description: 'The labels that its nodes get. Absent: none.',
+      },
+      forgetAfter: {
+        type: 'string',
+        description:
+          'Its nodes are ephemeral, and are forgotten when their hosts have been gone this long. Absent: they stay.',
+      },
       token: { type: 'string', description: 'The token itself. No other response contains it.' },
     },
     required: ['id', 'createdAt', 'createdBy', 'expiresAt', 'usesLeft', 'uses', 'state', 'token'],
@@ -1293,6 +1303,16 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
         type: 'string',
         description: 'The only location at which nodes can join with it. Absent: any.',
       },
+      labels: {
+        type: 'array',
+        items: { type: 'string' },
+        description: 'The labels that its nodes get. Absent: none.',
+      },
+      forgetAfter: {
+        type: 'string',
+        description:
+          'Its nodes are ephemeral, and are forgotten when their hosts have been gone this long. Absent: they stay.',
+      },
     },
     required: ['id', 'createdAt', 'createdBy', 'expiresAt', 'usesLeft', 'uses', 'state'],
     additionalProperties: false,
@@ -1304,6 +1324,12 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
     properties: {
       name: { type: 'string' },
       site: { type: 'string' },
+      labels: { type: 'array', items: { type: 'string' }, description: 'From its join token. Absent: none.' },
+      forgetAfter: {
+        type: 'string',
+        description:
+          'It is ephemeral, and is forgotten when its host has been gone this long. Absent: it stays until it is removed.',
+      },
       address: {
         type: 'string',
         description: 'Gossip address, host:port; empty until the node first connects.',
@@ -2884,6 +2910,16 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
       site: {
         type: 'string',
         description: 'The only location at which nodes can join with it. Absent: any.',
+      },
+      labels: {
+        type: 'array',
+        items: { type: 'string' },
+        description: 'The labels that its nodes get. Absent: none.',
+      },
+      forgetAfter: {
+        type: 'string',
+        description:
+          'Its nodes are ephemeral, and are forgotten when their hosts have been gone this long. Absent: they stay.',
       },
       token: { type: 'string', description: 'The token itself. No other response contains it.' },
       addresses: {
@@ -6718,23 +6754,40 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
       properties: {
         ttl: {
           type: 'string',
-          description: 'How long the token is valid: 1m to 30d.',
+          description:
+            'How long the token is valid: 1m to 30d, by default 1h. If it is ephemeral, at most and by default 3650d.',
           format: 'duration-text',
           maxLength: 20,
-          default: '1h',
         },
         uses: {
           type: 'integer',
-          description: 'How many nodes can join with it.',
+          description:
+            'How many nodes can join with it: at most 1000, by default 1. If it is ephemeral, at most and by default a million.',
           minimum: 1,
-          maximum: 1000,
-          default: 1,
+          maximum: 1000000,
         },
         site: {
           type: 'string',
           minLength: 1,
           maxLength: 200,
           description: 'The only location at which nodes can join with it. Default: any.',
+        },
+        labels: {
+          type: 'array',
+          items: { type: 'string', minLength: 1, maxLength: 200 },
+          description: 'Labels for its nodes, by which services can select them.',
+          maxItems: 16,
+        },
+        ephemeral: {
+          type: 'boolean',
+          description:
+            'For an autoscaling group: its nodes hold no data, and are forgotten when their hosts are gone. Needs `site`.',
+        },
+        forgetAfter: {
+          type: 'string',
+          description: 'How long the host of an ephemeral node must be gone: 10s to 30d, by default 10m.',
+          format: 'duration-text',
+          maxLength: 20,
         },
       },
       additionalProperties: false,
