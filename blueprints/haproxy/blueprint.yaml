@@ -191,6 +191,10 @@ variables:
   grpcStatusScript: "{{ directory }}/shoal-grpc-status.lua"
   tooLargeScript: "{{ directory }}/shoal-too-large.lua"
   membersScript: "{{ directory }}/shoal-members.lua"
+  consumersScript: "{{ directory }}/shoal-consumers.lua"
+  knowsConsumers: "{% if params.compiled.uses contains 'consumers' or params.compiled.uses contains 'rateLimit' %}yes{% endif %}"
+  # Threads must share the limits. Before 2.6.15, one request can't use both shared programs and those of its thread.
+  loadLua: "lua-load{% if knowsConsumers == '' %}-per-thread{% endif %}"
   # haproxy reads this file while it runs, so it is inside its chroot.
   poolsFile: "{% if supervisor == 'systemd' %}/var/lib/haproxy{% else %}{{ service.directory }}{% endif %}/shoal-pools"
   # The members of all pools, as members.lua reads them. A release ends last, when the pools are ready for that.
@@ -331,6 +335,12 @@ steps:
     template: release.lua
     notify: reload
     when: releasedServices != ''
+  - id: consumers-script
+    type: file
+    path: "{{ consumersScript }}"
+    template: consumers.lua
+    notify: reload
+    when: knowsConsumers != ''
   - { id: unanswered, type: file, path: "{{ unansweredScript }}", template: unanswered.lua, notify: reload }
   - { id: grpc-status, type: file, path: "{{ grpcStatusScript }}", template: grpc-status.lua, notify: reload }
   - { id: too-large, type: file, path: "{{ tooLargeScript }}", template: too-large.lua, notify: reload }
@@ -411,6 +421,8 @@ steps:
       - "{{ files['first-checks'].staged | default: '' }}"
       - "{{ releaseScript }}"
       - "{{ files['release-script'].staged | default: '' }}"
+      - "{{ consumersScript }}"
+      - "{{ files['consumers-script'].staged | default: '' }}"
       - "{{ unansweredScript }}"
       - "{{ files.unanswered.staged | default: '' }}"
       - "{{ grpcStatusScript }}"

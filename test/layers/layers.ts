@@ -33,9 +33,13 @@ export const packages: readonly Package[] = [
       },
     ],
   }),
-  pkg('packages/agent/src', 'local-api cluster upkeep converge supervise observe membership trust host', {
-    acyclic: ['converge'],
-  }),
+  pkg(
+    'packages/agent/src',
+    'local-api cluster consumers upkeep converge supervise observe membership trust host',
+    {
+      acyclic: ['converge'],
+    },
+  ),
   pkg('packages/common/src', 'testing bans words logs api license model artifacts wire base'),
   pkg('packages/cli/src', 'commands tasks terminal client'),
   pkg('packages/console/src', 'app pages people edge observe nodes changes license ui data'),

@@ -258,6 +258,8 @@ sites:
             clientCertificates: *clientCertificates
             login: *login
             forwardAuth: *forwardAuth
+            consumers: *consumers
+            rateLimit: *rateLimit
             requestHeaders: *requestHeaders
             responseHeaders: *responseHeaders
             hsts: *hsts

@@ -85,6 +85,74 @@ forwardAuth: &forwardAuth
   additionalProperties: false
   description: >-
     Require approval by an authentication server for each request. Routes that only redirect skip this check
+consumers: &consumers
+  type: object
+  group: rule
+  properties:
+    allow:
+      type: array
+      minItems: 1
+      maxItems: 1000
+      uniqueItems: true
+      items: { type: string, pattern: '^(\*|[A-Za-z0-9][A-Za-z0-9._@:-]{0,99})$', expected: 'a consumer''s name, or "*"' }
+      description: Names of the consumers that have access. Others get a 403. "*" admits all
+    keys:
+      type: boolean
+      description: "Accept API keys from shoal consumer create. Default: true"
+    keyHeader:
+      type: string
+      pattern: "^[A-Za-z][A-Za-z0-9-]{0,62}$"
+      expected: a header's name
+      description: "Header in which clients send their API key. Default: X-Api-Key"
+    tokens:
+      type: object
+      properties:
+        issuer:
+          type: string
+          pattern: &providerUrl "^(https://[^\\s/]+|http://127\\.[0-9.]+(:[0-9]+)?)(/\\S*)?$"
+          expected: a URL with https://, such as https://id.example/realms/api
+          description: The OpenID provider, as in the claim iss of its tokens
+        audience:
+          type: string
+          minLength: 1
+          maxLength: 200
+          description: Value that the claim aud must have, so that tokens for other applications are refused
+        claim:
+          type: string
+          minLength: 1
+          maxLength: 100
+          description: "Claim with the consumer's name. Default: azp, the client's ID"
+        keysUrl:
+          type: string
+          pattern: *providerUrl
+          expected: a URL with https://
+          description: "Address of the provider's public keys (JWKS). Default: the one that the issuer publishes"
+      required: [issuer, audience]
+      additionalProperties: false
+      description: Also accept bearer tokens of an OpenID provider
+  required: [allow]
+  additionalProperties: false
+  description: Require the API key or the token of a consumer. Only for haproxy
+rateLimit: &rateLimit
+  type: object
+  group: rule
+  minProperties: 1
+  properties:
+    perSecond:
+      { type: integer, minimum: 1, maximum: 10000000, description: Requests per second from all clients together }
+    perConsumer:
+      { type: integer, minimum: 1, maximum: 10000000, description: Requests per second from each consumer }
+    consumers:
+      type: object
+      minProperties: 1
+      maxProperties: 1000
+      propertyNames: { title: Consumer, pattern: "^[A-Za-z0-9][A-Za-z0-9._@:-]{0,99}$", expected: a consumer's name }
+      additionalProperties: { type: integer, title: Requests per second, minimum: 1, maximum: 10000000 }
+      description: Requests per second from these consumers, in place of perConsumer
+  additionalProperties: false
+  description: >-
+    Limit for all nodes of the load balancer together. Further requests get a 429. A route's limit applies besides its
+    virtual host's. Only for haproxy
 requestHeaders: &requestHeaders
   type: object
   group: rule

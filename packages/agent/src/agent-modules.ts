@@ -1,6 +1,7 @@
 import type { BanStore } from '@shoal/common';
 import type { ClusterNode } from './cluster/cluster-node.js';
 import type { Standalone } from './cluster/standalone/standalone.js';
+import type { Consumers } from './consumers/consumers.js';
 import type { Converger } from './converge/converger.js';
 import type { ReleaseRouter } from './converge/release/release-router.js';
 import type { DamageReport } from './host/damage-report.js';
@@ -49,6 +50,8 @@ export interface AgentModules {
   readonly converger: Converger;
   /** Answers this node's load balancers during a release. */
   readonly releases: ReleaseRouter;
+  /** Gives this node's load balancers the keys, tokens and limits of consumers. */
+  readonly consumers: Consumers;
   /** Where the configuration comes from: the cluster, or a local spec. */
   readonly source: ClusterNode | Standalone;
 }

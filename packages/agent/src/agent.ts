@@ -64,7 +64,7 @@ export class Agent {
       },
     });
     this.#health = new HealthAnswers(modules.converger);
-    this.#ports = new HttpPorts(config, this.#health, modules.releases, () =>
+    this.#ports = new HttpPorts(config, this.#health, modules, () =>
       metricsSnapshot({
         status: this.status(),
         gossip: modules.membership.stats(),

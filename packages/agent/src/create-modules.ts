@@ -6,6 +6,8 @@ import { linkCalls } from './cluster/link/link-calls.js';
 import { linkPackages } from './cluster/link/link-packages.js';
 import { LocalFirewall } from './cluster/standalone/local-firewall.js';
 import { Standalone } from './cluster/standalone/standalone.js';
+import { Consumers } from './consumers/consumers.js';
+import { SharedLimits } from './consumers/shared-limits.js';
 import type { Converger } from './converge/converger.js';
 import { createConverger } from './converge/create-converger.js';
 import { originalNamesIn } from './converge/model/renames.js';
@@ -70,6 +72,7 @@ export function createModules(deps: AgentDeps, hooks: AgentTestHooks): AgentModu
   });
   const publishState = () => {
     releases.update();
+    consumers.servicesChanged();
     membership.factsChanged();
     source.connection?.link.reportChanged();
   };
@@ -87,8 +90,10 @@ export function createModules(deps: AgentDeps, hooks: AgentTestHooks): AgentModu
     },
   });
   const bans = new BanStore(dataDir, logger, Date.now, writeMirrored);
+  const limits = new SharedLimits();
   const membership: Membership = new Membership({
     bans: new BanGossip(bans),
+    limits,
     node: node.name,
     formerNode: identity.current?.formerNode,
     dataDir,
@@ -150,6 +155,7 @@ export function createModules(deps: AgentDeps, hooks: AgentTestHooks): AgentModu
     driftIntervalMs: config.drift.intervalMs,
     traffic: telemetry.traffic,
   });
+  const consumers: Consumers = new Consumers({ config, converger, limits, logger });
   const hostNames: HostNames = new HostNames({
     dataDir,
     logger,
@@ -171,6 +177,7 @@ export function createModules(deps: AgentDeps, hooks: AgentTestHooks): AgentModu
     telemetry,
     converger,
     releases,
+    consumers,
     damage,
   };
   const source: ClusterNode | Standalone = createSource(deps, workers, hooks.backoff);

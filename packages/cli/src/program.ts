@@ -13,6 +13,7 @@ import { addBlueprintUpdateCommand } from './commands/changes/update-blueprints.
 import { addUploadCommands } from './commands/changes/upload.js';
 import { addBanCommands } from './commands/edge/ban.js';
 import { addCertificateCommands } from './commands/edge/certificate.js';
+import { addConsumerCommands } from './commands/edge/consumer.js';
 import { addUnderAttackCommands } from './commands/edge/under-attack.js';
 import { addDriftCommand } from './commands/fleet/drift.js';
 import { addFirewallCommand } from './commands/fleet/firewall.js';
@@ -108,6 +109,7 @@ export function createProgram(): Command {
   addUndoCommand(program);
   addSecretCommands(program);
   addRouteCommands(program);
+  addConsumerCommands(program);
   addBanCommands(program);
   addCertificateCommands(program);
   addSigningKeyCommands(program);

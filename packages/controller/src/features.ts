@@ -9,6 +9,7 @@ import { uploads } from './changes/uploads/feature.js';
 import { acme } from './edge/acme/feature.js';
 import { bans } from './edge/bans/feature.js';
 import { certificates } from './edge/certificates/feature.js';
+import { consumers } from './edge/consumers/feature.js';
 import { underAttack } from './edge/under-attack/feature.js';
 import type { FeatureContext } from './feature-context.js';
 import { firewall } from './fleet/firewall/feature.js';
@@ -92,6 +93,7 @@ export const features = new FeatureList<FeatureContext>()
   .add(signingKeys)
   .add(underAttack)
   .add(bans)
+  .add(consumers)
   .add(routes)
   .add(additions)
   .add(hostChecks)

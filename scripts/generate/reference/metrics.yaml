@@ -126,6 +126,9 @@
     shoal_traffic_backend_requests_total{node,service,backend,status}: Requests passed on to a backend, by its answer; `5xx` includes no answer. Each retry counts.
     shoal_traffic_request_seconds{service}: "Histogram: duration of requests, from 1 ms to 30 s. Bounds are accurate to 4 %, the sum to 2 %."
     shoal_traffic_backend_request_seconds{service,backend}: "Histogram: duration of requests, by the backend that was tried last."
+    shoal_traffic_consumer_requests_total{service,consumer,status}: Requests of [consumers](../guides/consumers.md), by status class.
+    shoal_traffic_consumer_refusals_total{service,consumer}: Those that were over a limit, or that a route doesn't admit.
+    shoal_traffic_consumer_request_seconds{service,consumer}: "Histogram: duration of their requests."
     shoal_traffic_calls_total{node,caller,service,status}: HTTP [calls](../guides/calls.md) through the caller's local proxy, also those that found no instance. The backend metrics have them by instance.
     shoal_traffic_call_seconds{caller,service}: "Histogram: duration of those calls."
     shoal_traffic_connections_total{node,caller,service,result}: TCP connections through a local proxy, when they end. `connected`, or `failed` if they reached no instance.
@@ -142,8 +145,10 @@
     | backend duration | 500 | backend: 100 | an hour |
     | calls; connections | 2,000 | node: 2,000; node and caller: 500 | an hour |
     | call duration | 500 | caller: 100 | an hour |
+    | consumer requests and refusals | 1,000 | consumer: 100 | a day |
+    | consumer duration | 200 | consumer: 100 | an hour |
 
-    - Each agent names its 200 busiest backends per service. The rest is `_other` too.
+    - Each agent names its 200 busiest backends and consumers per service. The rest is `_other` too.
     - The series of a removed or renamed node end at once.
     - Counters start at 0 when the controller starts. Use `rate` or `increase`, then `sum`, which also adds up several controllers.
     - Requests count when they reach the controller. After an outage they appear as a peak; `shoal traffic` shows their real times.

@@ -396,6 +396,10 @@ Git:
     remedy: Review it and run `shoal git approve COMMIT`. If it was refused or failed, push a fix or run `shoal git retry`.
 
 Certificates and keys:
+  consumer-keys-outdated:
+    shows: ["… may lack the last change of API keys, and still admit a revoked one"]
+    means: The node is offline, or its load balancer hasn't read the keys. It goes by the keys that it had before.
+    remedy: Reconnect the node. If a revoked key must end now, stop the load balancer on that host.
   certificate-expiring:
     shows: ["Certificate … expires in …", "The certificate … of service … expires in …"]
     means: >-

@@ -1,4 +1,5 @@
 import type { Backoff, Logger } from '@shoal/common';
+import type { Consumers } from '../consumers/consumers.js';
 import type { Converger } from '../converge/converger.js';
 import type { AgentConfig, ClusterConfig } from '../host/config.js';
 import type { DamageReport } from '../host/damage-report.js';
@@ -25,6 +26,7 @@ export interface ClusterOptions {
   readonly firewall: Pick<NodeFirewall, 'receive' | 'collect' | 'state'> | undefined;
   readonly restarts: RestartWatch | undefined;
   readonly converger: Converger;
+  readonly consumers: Pick<Consumers, 'keys'>;
   readonly telemetry: Telemetry;
   readonly secrets: Pick<SecretStore, 'redactor'>;
   /** Facts about this host. */

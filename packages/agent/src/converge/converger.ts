@@ -59,6 +59,8 @@ export interface Converger {
   offer(manifest: Manifest, acceptedHash: string, options: OfferOptions): void;
   /** Replaces the controller's certificates and challenges. Services get them like changed members. */
   supply(supply: CredentialBundle): void;
+  /** The cluster's CA for services, as PEM. Empty: unknown. */
+  clusterCa?(): string;
   /** Repeats failed renewals at once. A controller on hold signs certificates, but sends no supply. */
   retryCertificates(): void;
   /** The manifest in force or the last offered one, if it has that content hash. */

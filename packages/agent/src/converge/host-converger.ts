@@ -176,6 +176,10 @@ export class HostConverger implements Converger {
     this.#deps.supply.accept(supply);
   }
 
+  clusterCa(): string {
+    return this.#deps.supply.ca;
+  }
+
   retryCertificates(): void {
     this.#deps.supply.retry();
   }

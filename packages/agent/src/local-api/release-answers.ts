@@ -10,9 +10,13 @@ const mostHeld = 3000;
 const noticedMs = 20;
 
 /** Whether a load balancer on this host asks where a request should go. */
-export function asksForRoute({ url = '', socket }: IncomingMessage): boolean {
-  const { remoteAddress = '', localAddress } = socket;
-  return releasePath.test(url) && (remoteAddress === localAddress || /^(::ffff:)?127\./.test(remoteAddress));
+export function asksForRoute(request: IncomingMessage): boolean {
+  return releasePath.test(request.url ?? '') && isFromThisHost(request);
+}
+
+/** The health port also answers other hosts. */
+export function isFromThisHost({ socket: { remoteAddress = '', localAddress } }: IncomingMessage): boolean {
+  return remoteAddress === localAddress || /^(::ffff:)?127\./.test(remoteAddress);
 }
 
 /**

@@ -31,6 +31,8 @@ export interface MembershipOptions extends PoolOptions {
   controllerSeen(): void;
   /** Shares the gossip. Default: nothing does. */
   readonly bans?: BanGossip;
+  /** Exchanges messages with other members. */
+  readonly limits?: Pick<BanGossip, 'use'>;
   /** Tuning of the gossip; for tests. */
   readonly gossip?: Pick<GossipOptions, 'profile' | 'overrides'>;
   /** Wait between two attempts to find the cluster while this node is alone, milliseconds. Default 5000. */
@@ -106,7 +108,7 @@ export class Membership {
     } catch (thrown) {
       throw startError(thrown);
     }
-    bans?.use(this.#gossip);
+    this.#lend(this.#gossip);
     this.pool.use(this.#gossip);
     this.#isMoving = false;
     this.#tags = JSON.stringify(tags);
@@ -132,7 +134,7 @@ export class Membership {
     }
     await this.pool.saveNow();
     this.pool.use(undefined);
-    this.#options.bans?.use(undefined);
+    this.#lend(undefined);
     this.#gossip = undefined;
     if (options.silently !== true) {
       await gossip.leave({ timeoutMs: leaveMs }).catch((error: unknown) => {
@@ -146,7 +148,7 @@ export class Membership {
   /** Stops without leaving, like a crash, but finishes saving. */
   async stop(): Promise<void> {
     this.#search.stop();
-    this.#options.bans?.use(undefined);
+    this.#lend(undefined);
     await this.#gossip?.stop();
     await this.pool.stop();
     this.#gossip = undefined;
@@ -219,6 +221,10 @@ export class Membership {
     this.#tags = text;
     this.#gossip?.setTags(tags);
     this.pool.notifyIfChanged();
+  }
+
+  #lend(gossip: Gossip | undefined): void {
+    for (const user of [this.#options.bans, this.#options.limits]) user?.use(gossip);
   }
 
   #ownTags(leaveTags?: LeaveTags): MemberView['tags'] {

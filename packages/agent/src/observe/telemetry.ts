@@ -75,6 +75,7 @@ export class Telemetry {
 
   /** Opens the spools. From then on, logs are collected. */
   async open(): Promise<void> {
+    await this.traffic.consumerUse.load(join(this.#options.dataDir, 'consumer-use.json'));
     const { logger, redactor, origin, reveal } = this.#options;
     const { maxBytes, backlog } = this;
     backlog.addDropped(await droppedUnattended(this.#directory));
@@ -187,6 +188,7 @@ export class Telemetry {
 
   /** Stops collecting logs, and closes the spools. */
   async close(): Promise<void> {
+    await this.traffic.consumerUse.save();
     await this.#logs?.stop();
     this.#logs = undefined;
     this.#exports = undefined;

@@ -110,6 +110,7 @@ export type NoticeCode =
   | 'mount-hung'
   | 'network-failing'
   | 'host-refused'
+  | 'consumer-keys-outdated'
   | 'node-certificate-expired'
   | 'node-cloned'
   | 'node-down'

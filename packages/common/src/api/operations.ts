@@ -11,6 +11,7 @@ import type { CertificateOperations } from './operations/certificate-operations.
 import type { ChangeOperations } from './operations/change-operations.js';
 import type { CliLoginOperations } from './operations/cli-login-operations.js';
 import type { ClusterOperations } from './operations/cluster-operations.js';
+import type { ConsumerOperations } from './operations/consumer-operations.js';
 import type { ControllerChangeOperations } from './operations/controller-change-operations.js';
 import type { DriftOperations } from './operations/drift-operations.js';
 import type { EventOperations } from './operations/event-operations.js';
@@ -64,6 +65,7 @@ export type {
   ChangeOperations,
   CliLoginOperations,
   ClusterOperations,
+  ConsumerOperations,
   ControllerChangeOperations,
   DriftOperations,
   DrillOperations,
@@ -126,6 +128,7 @@ export interface OperationTypes
     CliLoginOperations,
     ChangeOperations,
     BanOperations,
+    ConsumerOperations,
     PoolOperations,
     RouteOperations,
     SecretOperations,

@@ -25,6 +25,7 @@ export type * from './views/ban-views.js';
 export type * from './views/blueprint-views.js';
 export type * from './views/cli-login-views.js';
 export type * from './views/cluster-views.js';
+export type * from './views/consumer-views.js';
 export type * from './views/controller-view.js';
 export type * from './views/error-view.js';
 export type * from './views/event-views.js';

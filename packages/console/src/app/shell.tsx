@@ -20,6 +20,7 @@ import { BlueprintsPage } from '../pages/blueprints-page.js';
 import { CertificatePage } from '../pages/certificate-page.js';
 import { CertificatesPage } from '../pages/certificates-page.js';
 import { CliLoginPage } from '../pages/cli-login-page.js';
+import { ConsumersPage } from '../pages/consumers-page.js';
 import { ControllersPage } from '../pages/controllers-page.js';
 import { EventsPage } from '../pages/events-page.js';
 import { GitPage } from '../pages/git-page.js';
@@ -80,6 +81,7 @@ const routes: readonly (readonly [pattern: string, page: ComponentType<PageProps
   ['/blueprints/:name', BlueprintPage, 'reference/parameters.md'],
   ['/maintenance', MaintenancePage, 'guides/system-updates.md'],
   ['/secrets', SecretsPage, 'guides/secrets.md'],
+  ['/consumers', ConsumersPage, 'guides/consumers.md'],
   ['/protection', ProtectionPage, 'guides/bans.md'],
   ['/certificates', CertificatesPage, 'guides/https.md'],
   ['/certificates/:name', CertificatePage, 'guides/https.md'],

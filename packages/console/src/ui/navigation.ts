@@ -46,6 +46,7 @@ export const settings: NavigationSection = {
     { to: '/secrets', label: 'Secrets', role: 'viewer', group: 'Security' },
     { to: '/certificates', label: 'Certificates', role: 'viewer', group: 'Security' },
     { to: '/signing-keys', label: 'Signing keys', role: 'viewer', group: 'Security' },
+    { to: '/consumers', label: 'Consumers', role: 'viewer', group: 'Security' },
     { to: '/protection', label: 'Protection', role: 'viewer', group: 'Security' },
     { to: '/alerts', label: 'Alerts', role: 'viewer', group: 'Operations' },
     { to: '/backups', label: 'Backups', role: 'viewer', group: 'Operations' },

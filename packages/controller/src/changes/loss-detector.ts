@@ -23,6 +23,7 @@ import { namedAsIn } from '../records/manifests/renamed-content.js';
 import type { RevisionRecord, Revisions } from '../records/manifests/revisions.js';
 import type { AdminLockouts } from './admin-lockouts.js';
 import type { SpecWithBlueprints } from './blueprint-changes.js';
+import { consumerLosses } from './consumer-losses.js';
 
 /** How many revisions back the changes of others are looked for. */
 const mostRevisions = 200;
@@ -33,7 +34,7 @@ export interface LossDetectorDeps {
   readonly revisions: Pick<Revisions, 'pages' | 'view'>;
   readonly rollouts: Pick<Rollouts, 'versions'>;
   readonly manifests: Pick<Manifests, 'content'>;
-  readonly nodes: Pick<Nodes, 'places' | 'measured'>;
+  readonly nodes: Pick<Nodes, 'places' | 'measured' | 'connection'>;
   readonly portChanges: Pick<PortChanges, 'losses'>;
   readonly adminLockouts: Pick<AdminLockouts, 'losses'>;
   /** What happens to a change with losses that nobody confirmed. */
@@ -86,11 +87,15 @@ export class LossDetector {
   }
 
   async #lockouts(next: RevisionContent): Promise<Loss[]> {
-    const { rollouts, manifests, portChanges, adminLockouts } = this.#deps;
+    const { rollouts, manifests, nodes, portChanges, adminLockouts } = this.#deps;
     const { wanted } = rollouts.versions;
     if (wanted === 0) return [];
     const running = await manifests.content(wanted);
-    return [...(await portChanges.losses(running, next)), ...(await adminLockouts.losses(running, next))];
+    return [
+      ...(await portChanges.losses(running, next)),
+      ...(await adminLockouts.losses(running, next)),
+      ...(await consumerLosses(nodes, namedAsIn(running, next.spec), next, Date.now())),
+    ];
   }
 
   async #removals({ spec: next, blueprints }: SpecWithBlueprints): Promise<Loss[]> {

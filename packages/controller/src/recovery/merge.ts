@@ -1,8 +1,10 @@
 import { isDeepStrictEqual } from 'node:util';
+import { listed } from '@shoal/common';
 import { keys } from '../base/store/keys.js';
 import type { KeyRing } from '../fleet/gossip-keys/ring.js';
 import type { DrainRequest } from '../fleet/nodes/drain-requests.js';
 import type { Header } from '../fleet/rollout/stored.js';
+import type { ConsumerRecord } from '../records/cluster/consumer-record.js';
 import { mergeCertificates, type NodeRecord } from '../records/cluster/node-record.js';
 import type { RevisionRecord } from '../records/manifests/revisions.js';
 import type { StoredSecret, StoredValue } from '../records/vault/vault.js';
@@ -43,6 +45,7 @@ export function merge(local: Snapshot, { snapshot: copy, mark }: StateCopy): Mer
     ...mergeRenames(next, copy, (until) => Math.max(numbers.get(until) ?? until, local.head.latest)),
     ...mergeNodes(next, copy),
     ...mergeDrains(next, copy, mark.at),
+    ...mergeConsumers(next, copy),
     ...mergeGossipKeys(next, copy),
   ];
   return { snapshot: next, numbers, changes };
@@ -137,6 +140,20 @@ function* mergeDrains(next: Snapshot, copy: Snapshot, copiedAt: number): Generat
     next.set(keys.drain(drain.node), drain);
     yield `Node ${drain.node} was ${drain.services.length > 0 ? 'drained' : 'undrained'}`;
   }
+}
+
+function* mergeConsumers(next: Snapshot, copy: Snapshot): Generator<string> {
+  const newer = copy
+    .under<ConsumerRecord>(keys.consumers)
+    .filter(
+      ({ name, changedAt }) => changedAt > (next.value<ConsumerRecord>(keys.consumer(name))?.changedAt ?? 0),
+    );
+  for (const record of newer) next.set(keys.consumer(record.name), record);
+  if (newer.length > 0)
+    yield `The API keys of ${listed(
+      newer.map(({ name }) => name),
+      5,
+    )} were changed`;
 }
 
 function* mergeGossipKeys(next: Snapshot, copy: Snapshot): Generator<string> {

@@ -9,6 +9,7 @@ import { revisionsIn } from '../fleet/nodes/service-targets.js';
 import type { Target } from '../fleet/nodes/targets.js';
 import type { Header } from '../fleet/rollout/stored.js';
 import type { StoredCertificate } from '../records/certificates/stored-certificate.js';
+import type { ConsumerRecord } from '../records/cluster/consumer-record.js';
 import type { NodeRecord } from '../records/cluster/node-record.js';
 import type { Head, RevisionRecord } from '../records/manifests/revisions.js';
 import { type KeySet, versionOf } from '../records/signing-keys/key-set.js';
@@ -24,6 +25,7 @@ const outlined: readonly string[] = [
   keys.nodes,
   keys.revoked,
   keys.drains,
+  keys.consumers,
   keys.secrets,
   keys.certificates,
   keys.keySets,
@@ -107,6 +109,11 @@ export class Snapshot extends Map<string, unknown> {
       ...this.under<StoredCertificate>(keys.certificates).map(({ name, version }) => [name, version]),
       ...this.under<KeySet>(keys.keySets).map((set) => ['signing key', set.name, versionOf(set)]),
       ...this.open.map(({ status }) => status),
+      ...this.under<ConsumerRecord>(keys.consumers).map(({ name, changedAt }) => [
+        'consumer',
+        name,
+        changedAt,
+      ]),
     ];
     return sha256(JSON.stringify(decided));
   }

@@ -6,6 +6,7 @@ import {
   type RequestName,
   type ResponseBody,
 } from '@shoal/common';
+import type { Consumers } from '../../consumers/consumers.js';
 import type { Converger } from '../../converge/converger.js';
 import { checkAgentPort } from '../../converge/drain/silent-balancers.js';
 import { findData } from '../../host/find-data.js';
@@ -29,6 +30,7 @@ export type RequestHandlers = {
 
 interface HandlerDeps extends Pick<RequestHandlers, 'address'> {
   readonly checkpoint: Pick<CheckpointFiles, 'copy'>;
+  readonly consumers: Pick<Consumers, 'keys'>;
   readonly converger: Converger;
   readonly firewall?: Pick<NodeFirewall, 'collect' | 'state'> | undefined;
   readonly membership: Membership;
@@ -37,7 +39,7 @@ interface HandlerDeps extends Pick<RequestHandlers, 'address'> {
 
 /** How this node responds to the controller's requests. link.proto describes each. */
 export function requestHandlers(deps: HandlerDeps): RequestHandlers {
-  const { address, checkpoint, converger, firewall, membership, telemetry } = deps;
+  const { address, checkpoint, consumers, converger, firewall, membership, telemetry } = deps;
   return {
     stateCopy: async () => ({ copy: await checkpoint.copy() }),
     address,
@@ -63,6 +65,11 @@ export function requestHandlers(deps: HandlerDeps): RequestHandlers {
     visitors: async () => {
       await firewall?.collect();
       return { firewallJson: firewall ? JSON.stringify(firewall.state(true)) : '' };
+    },
+    consumerKeys: ({ text }) => orError(() => consumers.keys.receive(text).then(() => ({}))),
+    consumerUse: ({ service }) => {
+      const { consumerUse } = telemetry.traffic;
+      return { json: JSON.stringify(service ? consumerUse.calls(service) : consumerUse.lastUses()) };
     },
     findPrograms: () =>
       orError(async () => ({ programsJson: JSON.stringify(await converger.findPrograms()) })),

@@ -59,8 +59,8 @@ export class AnswerLog {
   readonly #files = new HashedFiles();
 
   /** `shown`: how to show a name, without secrets. */
-  constructor(shown: (name: string) => string) {
-    this.#routes = new NumberedNames(200, shown);
+  constructor(shown: (name: string) => string, mostRoutes = 200) {
+    this.#routes = new NumberedNames(mostRoutes, shown);
   }
 
   /** `at`: when it was answered, milliseconds since the epoch. Returns it as its route's history classifies it. */

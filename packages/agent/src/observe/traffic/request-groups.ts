@@ -21,27 +21,34 @@ export interface RequestCounter {
   count(request: LoggedRequest, slot: SlotCounts): void;
 }
 
-/** The routes, backends and networks of clients that a service's requests are divided by. */
+/** The routes, backends, consumers and networks of clients that a service's requests are divided by. */
 export class RequestGroups implements RequestCounter {
   readonly #routes: FrequentNames;
   readonly #backends: FrequentNames;
   readonly #clients: FrequentNames;
+  readonly #consumers: FrequentNames;
 
   /** `shown`: how to show a name, without secrets. */
   constructor(shown: (name: string) => string) {
     this.#routes = new FrequentNames(mostNames, shown);
     this.#backends = new FrequentNames(mostBackends, shown);
     this.#clients = new FrequentNames(mostNames, shown);
+    this.#consumers = new FrequentNames(mostBackends, shown);
   }
 
   count(request: LoggedRequest, slot: SlotCounts): void {
-    const { path, client } = request;
+    const { path, client, consumer, isTurnedAway = false } = request;
     const outcome = storedOutcome(request);
     slot.add('all', '', outcome);
     const route = path === undefined ? undefined : routeOfPath(path);
     if (route !== undefined) slot.add('route', this.#routes.count(route), outcome);
     const network = client === undefined ? undefined : clientNetwork(client);
     if (network !== undefined) slot.add('client', this.#clients.count(network), outcome);
+    if (consumer)
+      slot.add('consumer', this.#consumers.count(consumer), {
+        ...outcome,
+        isRefused: outcome.isRefused || isTurnedAway,
+      });
     countBackends(request, slot, this.#backends);
   }
 }

@@ -31,6 +31,9 @@ export interface LoggedRequest {
   readonly isRefused: boolean;
   /** It got a load balancer's maintenance page. */
   readonly isMaintenance?: boolean;
+  readonly consumer?: string | undefined;
+  /** It was over a `rateLimit`, or its route doesn't admit its consumer. */
+  readonly isTurnedAway?: boolean;
   readonly method?: string | undefined;
   readonly host?: string | undefined;
   readonly path?: string | undefined;
@@ -117,6 +120,7 @@ function memberNames(fields: TrafficFields): readonly (string | undefined)[] {
     'completed',
     'service',
     'grpcStatus',
+    'consumer',
   ];
 }
 
@@ -142,6 +146,7 @@ function request(at: number | undefined, values: readonly unknown[]): LoggedRequ
     completed,
     service,
     grpcStatus,
+    consumer,
   ] = values;
   const answered = statusOf(status, textOf(ended), textOf(completed));
   if (answered === undefined) return undefined;
@@ -157,6 +162,9 @@ function request(at: number | undefined, values: readonly unknown[]): LoggedRequ
     isHeld,
     isRefused: refused === refusedWord,
     isMaintenance: refused === 'maintenance',
+    // HAProxy logs a dash for a variable that isn't set.
+    ...(typeof consumer === 'string' &&
+      /^\w/.test(consumer) && { consumer, isTurnedAway: refused === 'rate' || refused === 'consumer' }),
     method: textOf(method),
     host: textOf(host),
     path: textOf(path),

@@ -1,7 +1,7 @@
 import { type Outcome, RequestCounts } from './request-counts.js';
 
 /** What requests are counted by (proto: `TrafficCounts.by`). */
-export type Grouping = 'all' | 'route' | 'backend' | 'client' | 'call' | 'connection';
+export type Grouping = 'all' | 'route' | 'backend' | 'client' | 'consumer' | 'call' | 'connection';
 
 /** Requests of a group: grouping, name, requests, errors, refused; buckets that aren't empty, and their counts. */
 export type CountsRow = readonly [
@@ -32,6 +32,7 @@ export class SlotCounts {
     route: new Map(),
     backend: new Map(),
     client: new Map(),
+    consumer: new Map(),
     call: new Map(),
     connection: new Map(),
   };

@@ -6,12 +6,14 @@ import {
   type LogSource,
   linkOfCallName,
   rehearsalAddress,
+  sumOfRoutes,
 } from '@shoal/common';
 import { quantile, toSparse } from '@shoal/common/latency-buckets';
 import type { ObservedService } from '../model/observed-service.js';
 import { AnswerLog } from './answer-log.js';
 import { callOfLine } from './call-of-line.js';
 import { CallerTraffic } from './caller-traffic.js';
+import { ConsumerUse } from './consumer-use.js';
 import { PopularPaths } from './popular-paths.js';
 import { RequestGroups } from './request-groups.js';
 import { type LoggedRequest, requestOfLine } from './request-of-line.js';
@@ -24,11 +26,15 @@ import type { OpenTally, TrafficReader } from './window.js';
 const lateMs = 1000;
 /** Longest period of a sample, milliseconds. */
 const longestSampleMs = 60_000;
+/** The gate judges so many pairs of a consumer and a route apart. */
+const mostConsumerRoutes = 1000;
 
 interface ObservedTraffic {
   readonly recent: ServiceTraffic;
   readonly groups: RequestGroups;
   readonly answers: AnswerLog;
+  /** The same for requests that have a consumer, whose name is a part of their route's. */
+  consumers?: AnswerLog;
   readonly paths: PopularPaths;
 }
 
@@ -39,6 +45,7 @@ interface ObservedTraffic {
 export class Traffic implements TrafficReader {
   /** Requests for the next sample. */
   readonly unsent: UnsentTraffic = new UnsentTraffic();
+  readonly consumerUse: ConsumerUse = new ConsumerUse(() => this.#now());
   readonly #services = new Map<string, ObservedTraffic>();
   readonly #callers = new Map<string, CallerTraffic>();
   readonly #tallies = new Map<string, Tally>();
@@ -101,6 +108,14 @@ export class Traffic implements TrafficReader {
     const counted = logged.isMaintenance ? { ...logged, status: 429 } : logged;
     const at = logged.at ?? writtenAt ?? now;
     const request = observed.answers.add(counted, Math.min(at, now));
+    if (counted.consumer) {
+      observed.consumers ??= new AnswerLog(this.#shown, mostConsumerRoutes);
+      observed.consumers.add(
+        { ...counted, method: `${counted.consumer}'s ${counted.method}` },
+        Math.min(at, now),
+      );
+      this.consumerUse.count(service, counted, Math.min(at, now));
+    }
     observed.recent.count(request, now, at);
     observed.paths.count(request, now);
     this.#tallies.get(service)?.count(request, writtenAfter ?? writtenAt ?? now);
@@ -162,9 +177,14 @@ export class Traffic implements TrafficReader {
       since: now - one.sinceMsAgo,
       until: now - one.untilMsAgo,
     }));
-    const windows = answers
-      .windows(asked, now)
-      .map(({ latency, ...counts }) => ({ ...counts, ...toSparse(latency) }));
+    const consumers = observed?.consumers?.windows(asked, now);
+    const windows = answers.windows(asked, now).map(({ latency, ...counts }, index) => ({
+      ...counts,
+      ...toSparse(latency),
+      ...(consumers && {
+        consumers: consumers[index]?.routes?.map((route) => sumOfRoutes(route.name, [route])),
+      }),
+    }));
     // The generated types have no readonly lists.
     return {
       id,

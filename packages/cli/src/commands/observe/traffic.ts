@@ -36,6 +36,7 @@ const groupings: readonly TrafficGrouping[] = [
   'backend',
   'route',
   'client',
+  'consumer',
   'call',
   'connection',
   'all',

@@ -62,6 +62,12 @@ const linkNames: readonly Column<TrafficGroup>[] = [
   { heading: 'SERVICE', cell: ({ service = '-' }) => printable(service) },
 ];
 
+const refusedColumn: Column<TrafficGroup> = {
+  heading: 'REFUSED',
+  cell: ({ total }) => String(total.refused),
+  right: true,
+};
+
 function countColumns(heading: string): Column<TrafficGroup>[] {
   return [
     { heading, cell: ({ total }) => String(total.requests), right: true },
@@ -85,6 +91,7 @@ export function trafficTable(groups: readonly TrafficGroup[], by: string, paint:
     { heading: by.toUpperCase(), cell: ({ name }) => printable(name) || '(all)' },
     ...countColumns('REQUESTS'),
     ...figures,
+    ...(by === 'consumer' ? [refusedColumn] : []),
     ...(groups.some(({ service }) => service !== undefined) ? backendNames : []),
   ]);
 }

@@ -142,6 +142,10 @@ shoal route test https://shop.example/ -H 'X-Canary: 1' --spec cluster.yaml # Te
 shoal route maintenance on shop.example --message 'Back at 14:00' --except 10.0.0.0/8
 shoal route maintenance on shop.example/cart # Only for this route
 shoal route maintenance off shop.example
+shoal consumer ls # See which consumers have keys, and when they last called
+shoal consumer create partner-a # Create an API key
+shoal consumer rotate partner-a --overlap 1d # Replace a key, and let the old one work for a day
+shoal consumer revoke partner-a # End a consumer's keys now
 shoal ban ls 192.0.2.7 # See whether a client is blocked, and why
 shoal ban add 192.0.2.7 --for 1d --reason scanner # Block a client on all load balancers
 shoal ban rm 192.0.2.7 --local # Unblock a client without the controller

@@ -45,6 +45,7 @@ const groups: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     certificate: 'Manage TLS certificates',
     route: 'Test a URL, or show a maintenance page',
     key: 'Show and rotate the keys that sign tokens',
+    consumer: 'Manage the API keys of your clients',
     ban: 'Block clients on all load balancers',
     'under-attack': "Switch a provider's DDoS protection on or off",
   },

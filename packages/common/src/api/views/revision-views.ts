@@ -278,7 +278,7 @@ export interface PlanGate {
 /** Something that a change takes away, and that its author should confirm. */
 export interface Loss {
   /**
-   * `removal`: a service stops on nodes. `revert`: a change by someone else is undone. `lockout`: a port or an admin console closes that has clients.
+   * `removal`: a service stops on nodes. `revert`: a change by someone else is undone. `lockout`: a port, a route or an admin console closes that has clients.
    * `migration`: an earlier release starts on migrated data. `old-secret`: a replaced value returns.
    */
   readonly kind: 'removal' | 'revert' | 'lockout' | 'migration' | 'old-secret';

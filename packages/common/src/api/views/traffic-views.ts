@@ -21,7 +21,7 @@ export interface TrafficFigures {
   readonly errors: Integer;
   /** Share of errors, 0 to 1; null without requests. */
   readonly errorRate: number | null;
-  /** Requests that were refused because of the license's limit. */
+  /** Requests that were refused because of the license's limit. For a consumer, also by a `rateLimit`, or by a route that doesn't admit it. */
   readonly refused: Integer;
   /**
    * Requests that are neither here nor in `errors` have an unknown class: an older version counted or stored them.
@@ -44,11 +44,11 @@ export interface TrafficPoint extends TrafficFigures {
 }
 
 /**
- * What traffic is divided by. `all`: not divided. `call`, `connection`: the HTTP calls or TCP connections through local
+ * What traffic is divided by. `all`: not divided. `consumer`: only the requests that have one. `call`, `connection`: the HTTP calls or TCP connections through local
  * proxies, by link. A connection counts as a request without a latency, and as an error if it reached no instance.
  */
 export type TrafficGrouping =
-  'all' | 'backend' | 'client' | 'node' | 'route' | 'service' | 'call' | 'connection';
+  'all' | 'backend' | 'client' | 'node' | 'route' | 'service' | 'call' | 'connection' | 'consumer';
 
 /** The traffic of one service, node, backend, route, network of clients or link. */
 export interface TrafficGroup {

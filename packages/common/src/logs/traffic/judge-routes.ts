@@ -27,6 +27,18 @@ export function failedRoute(before: TrafficWindow | undefined, after: TrafficWin
   return `${share(pair.after, 'failed')} requests failed for ${pair.after.name} after the change, ${share(pair.before, 'failed')} before`;
 }
 
+/** The window with each consumer's requests for a route in place of the routes, so that a small consumer counts. */
+export function byConsumer(window: TrafficWindow): TrafficWindow {
+  return { ...window, routes: window.consumers ?? [] };
+}
+
+/** Like `failedRoute`, for the results of `byConsumer`. Errors on top of its served requests are from its own new requests. */
+export function failedConsumer(before: TrafficWindow | undefined, after: TrafficWindow): string | undefined {
+  const scale = after.ms / Math.max(1, before?.ms ?? 0);
+  const lacking = pairsOf(before, after).filter((pair) => lacksServed(pair, scale));
+  return before && failedRoute({ ...before, routes: lacking.map((pair) => pair.before) }, after);
+}
+
 /**
  * Routes whose answers have moved from 2xx to 3xx or 4xx, and how to accept that; undefined: none. Refusals that only
  * come on top of the served requests don't count.
@@ -71,11 +83,15 @@ export function changedAnswers(
 
 /** `scale`: requests that are expected now for each one before. */
 function hasMoved(pair: Pair, scale: number): boolean {
+  return lacksServed(pair, scale) && hasRisen(pair, 'refused');
+}
+
+function lacksServed(pair: Pair, scale: number): boolean {
   const expected = pair.before.served * scale;
   const missing = expected - pair.after.served;
   const chance = 3 * Math.sqrt(expected * (1 + scale));
   const isMissing = pair.after.served === 0 ? expected >= leastBad : missing > chance;
-  return isMissing && missing >= leastRise * expected && hasRisen(pair, 'refused');
+  return isMissing && missing >= leastRise * expected;
 }
 
 function hasRisen({ before, after }: Pair, kind: 'refused' | 'failed'): boolean {

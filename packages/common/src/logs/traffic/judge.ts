@@ -5,7 +5,7 @@ import { gateDefaults } from '../../model/spec/gate-defaults.js';
 import type { GatePolicy, IntendedAnswers } from '../../wire/proto/index.js';
 import { abandonedRoute, brokenBodies } from './judge-bodies.js';
 import { hungRequests, persistentFaults } from './judge-persistent.js';
-import { changedAnswers, failedRoute } from './judge-routes.js';
+import { byConsumer, changedAnswers, failedConsumer, failedRoute } from './judge-routes.js';
 import { above, quantile, total } from './latency-buckets.js';
 import { riseOf } from './statistics.js';
 import { farSlower } from './waits.js';
@@ -100,10 +100,14 @@ export function judge(before: TrafficWindow | undefined, after: TrafficWindow, r
   if (errors !== undefined) return fail(coded('requests-failed', { detail: errors }));
   if (slow !== undefined && !(mayWarmUp && rules.adapts && !rules.comparesLatency))
     return fail(coded('requests-slower', { detail: slow }));
+  const consumers = [before && byConsumer(before), byConsumer(after)] as const;
   // An operator who allows that many errors doesn't expect single routes to be held to less.
-  const route = rules.maxErrorRateIncrease < 0.2 ? failedRoute(before, after) : undefined;
+  const route =
+    rules.maxErrorRateIncrease < 0.2
+      ? (failedRoute(before, after) ?? failedConsumer(...consumers))
+      : undefined;
   if (route !== undefined) return fail(coded('requests-failed', { detail: route }));
-  const changed = changedAnswers(before, after, rules);
+  const changed = changedAnswers(before, after, rules) ?? changedAnswers(...consumers, rules);
   if (changed !== undefined && rules.changedAnswers === 'stop') return fail(changed);
   const abandoned = abandonedRoute(before, after, rules);
   const broken = brokenBodies(before, after, rules) ?? (mayWarmUp ? undefined : abandoned);

@@ -55,6 +55,8 @@ export interface TrafficWindow {
   readonly latency: LatencyCounts;
   /** Only routes that were served lately, so a scanner's guesses aren't among them. Absent: unknown. */
   readonly routes?: readonly RouteAnswers[];
+  /** The same for each consumer apart, with names such as `partner-a's GET api.example/orders`. Absent: none, or unknown. */
+  readonly consumers?: readonly RouteAnswers[];
 }
 
 /** A period of no length. */
@@ -95,6 +97,12 @@ export function sumOfWindows(
       routes.set(route.name, known === undefined ? route : sumWithTimes(route.name, [known, route]));
     }
   }
+  const consumers = [
+    ...Map.groupBy(
+      windows.flatMap((window) => window.consumers ?? []),
+      ({ name }) => name,
+    ),
+  ];
   const missingFiles = windows.reduce((count, window) => count + (window.missingFiles ?? 0), 0);
   const unknownStatuses = windows.reduce((count, window) => count + (window.unknownStatuses ?? 0), 0);
   const errorsBySecond = sumOfCounts(windows.map((window) => window.errorsBySecond));
@@ -105,6 +113,7 @@ export function sumOfWindows(
     ...(errorsBySecond.length > 0 && { errorsBySecond }),
     ...(missingFiles > 0 && { missingFiles }),
     ...(unknownStatuses > 0 && { unknownStatuses }),
+    ...(consumers.length > 0 && { consumers: consumers.map(([name, all]) => sumOfRoutes(name, all)) }),
     ...(routes.size > 0 && { routes: [...routes.values()] }),
   };
 }

@@ -43,7 +43,7 @@ export interface NamedSite {
 
 /** The load balancer sets or removes these anyway, or they have a client's own credentials. */
 const uncopied =
-  /^(authorization|cookie|forwarded|x-real-ip|x-request-id|x-(original|rewrite)-url|x-forwarded-(for|proto|host|port|prefix|user|email|groups|method|uri))$/;
+  /^(authorization|cookie|forwarded|x-real-ip|x-request-id|x-(original|rewrite)-url|x-forwarded-(for|proto|host|port|prefix|user|email|groups|consumer|method|uri))$/;
 
 function usedRules(levels: readonly Rules[]): string[] {
   const used = ruleNames.filter((name) => levels.some((level) => level[name] !== undefined));

@@ -18,6 +18,7 @@ export function* ruleMistakes(
   yield* networkMistakes(at, site, own);
   yield* tlsMistakes(context, at, site, own);
   yield* checkerMistakes(context, at, site, own);
+  yield* consumerMistakes(context, at, site, own);
   for (const [index, name] of own.forwardAuth?.copyHeaders?.entries() ?? [])
     if (reserved.test(name)) yield `${at}.forwardAuth.copyHeaders.${index}: ${isNeeded}`;
   yield* headerMistakes(at, own, 'requestHeaders');
@@ -72,6 +73,29 @@ function* checkerMistakes(context: CheckContext, at: string, site: VirtualHost, 
     yield `${at}.login.backend: a virtual host has one backend for logins, and this one already uses "${used?.backend}"`;
   if (used && own.path?.split('/')[1] === 'oauth2')
     yield `${at}.path: this route is never used, because the login takes /oauth2`;
+}
+
+function* consumerMistakes(
+  { isHaproxy }: CheckContext,
+  at: string,
+  site: VirtualHost,
+  own: SiteRoute,
+): Mistakes {
+  const { consumers, rateLimit } = own;
+  for (const [rule, value] of Object.entries({ consumers, rateLimit }))
+    if (value && !isHaproxy)
+      yield `${at}.${rule}: nginx-lb lacks API keys, tokens and limits for the whole cluster; use the blueprint haproxy`;
+  if (consumers?.keys === false && !consumers.tokens)
+    yield `${at}.consumers.keys: without keys, consumers need tokens`;
+  if (
+    consumers?.keyHeader &&
+    (reserved.test(consumers.keyHeader) ||
+      /^(authorization|cookie|x-forwarded-.*)$/i.test(consumers.keyHeader))
+  )
+    yield `${at}.consumers.keyHeader: this header has another meaning; choose one such as X-Api-Key`;
+  const levels = own === site ? levelsOf(site) : [own, ...(own.public ? [] : [site])];
+  if ((rateLimit?.perConsumer || rateLimit?.consumers) && !levels.some((level) => level.consumers))
+    yield `${at}.rateLimit: a limit for consumers needs the rule consumers, which tells them apart`;
 }
 
 function* headerMistakes(at: string, own: Rules, list: 'requestHeaders' | 'responseHeaders'): Mistakes {

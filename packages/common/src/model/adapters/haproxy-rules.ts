@@ -2,6 +2,7 @@
 
 import { parseDuration } from '../../base/config/duration.js';
 import { readNetwork } from '../../base/network.js';
+import { tokenRuleId } from '../routing/consumers.js';
 import { type BalancerParams, bytesOf } from '../routing/sites.js';
 import type { NamedRoute, NamedSite } from './balancer.js';
 import { poolOf } from './haproxy-pools.js';
@@ -23,6 +24,10 @@ const kinds = [
   'maintenance',
   'preflight',
   'password',
+  'consumer',
+  'admitted',
+  'quota',
+  'rate',
   'checker',
   'request',
   'timeout',
@@ -147,12 +152,30 @@ function* policyRules(policy: Policy): Generator<Rule> {
   if (maintenance !== undefined)
     yield { kind: 'maintenance', fixed: { maintenance }, list: networkList(except ?? []) };
   if (passwords) yield { kind: 'password', value: passwords };
+  yield* consumerRules(policy);
   if (checker) {
     const { path, ...fixed } = checker;
     yield { kind: 'checker', fixed, value: path };
     if (!checker.isLogin) yield { kind: 'checked' };
   }
   if (readTimeout) yield { kind: 'timeout', value: parseDuration(readTimeout) };
+}
+
+function* consumerRules({ consumers, limits = [] }: Policy): Generator<Rule> {
+  if (consumers) {
+    const { allow, keys = true, keyHeader = 'X-Api-Key', tokens } = consumers;
+    yield {
+      kind: 'consumer',
+      fixed: { keyHeader: keys && keyHeader, tokens: tokens ? tokenRuleId(tokens) : false },
+    };
+    if (!allow.includes('*')) yield { kind: 'admitted', list: allow.map((name) => `${name} yes`) };
+  }
+  for (const [level, { consumers: own }] of limits.entries())
+    if (own)
+      yield { kind: 'quota', fixed: { level }, list: Object.entries(own).map((entry) => entry.join(' ')) };
+  // As consumers.lua reads it.
+  const rates = limits.map(({ key, perSecond = 0, perConsumer = 0 }) => `${key} ${perSecond} ${perConsumer}`);
+  if (rates.length > 0) yield { kind: 'rate', value: rates.join(' ') };
 }
 
 function* routeRules(

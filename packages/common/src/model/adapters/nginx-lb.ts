@@ -21,6 +21,7 @@ const identity: readonly HeaderRow[] = [
   ['X-Forwarded-User', '""', '$shoal_forwarded_user'],
   ['X-Forwarded-Email', '""', '$shoal_forwarded_email'],
   ['X-Forwarded-Groups', '""', '$shoal_forwarded_groups'],
+  ['X-Forwarded-Consumer', '""', '$shoal_forwarded_consumer'],
   ['X-Original-URL', '""', '$shoal_original_url'],
   ['X-Rewrite-URL', '""', '$shoal_rewrite_url'],
 ];

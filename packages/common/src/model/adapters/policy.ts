@@ -1,6 +1,7 @@
 import { firstOfEach } from '../../base/maps.js';
+import { type CountedLimit, limitsOf } from '../routing/rate-limits.js';
 import type { CompiledRoute } from '../routing/routes.js';
-import type { Rules, VirtualHost } from '../routing/sites.js';
+import type { ConsumerRule, Rules, VirtualHost } from '../routing/sites.js';
 
 /** A header to set. Without a value, it is removed. */
 export interface Header {
@@ -15,6 +16,9 @@ export interface Policy {
   readonly clientCertificates: Rules['clientCertificates'];
   /** The id of the route whose passwords count. */
   readonly passwords: string | undefined;
+  readonly consumers: ConsumerRule | undefined;
+  /** Undefined: none. */
+  readonly limits: readonly CountedLimit[] | undefined;
   /** The server that is asked about each request. */
   readonly checker: Checker | undefined;
   /** Their values are keys in the private file. */
@@ -49,7 +53,7 @@ export function readTimeoutOf(site: VirtualHost, route: CompiledRoute): string |
 /** `id` and `siteId` name the route and its virtual host in the private file. */
 export function compilePolicy(site: VirtualHost, route: CompiledRoute, id: string, siteId: string): Policy {
   const { deny, allow, clientCertificates, passwords, hsts, cors, maintenance } = route.inForce;
-  const levels = ruleLevels(site, route);
+  const [levels, limits] = [ruleLevels(site, route), limitsOf(site, route)];
   const ownerOf = (level: Rules): string => (level === site ? siteId : id);
   const checker = route.shares.length > 0 ? checkerOf(route.inForce) : undefined;
   const request = levels.flatMap((level) =>
@@ -75,6 +79,8 @@ export function compilePolicy(site: VirtualHost, route: CompiledRoute, id: strin
     },
     clientCertificates,
     passwords: passwords && ownerOf(route.passwords ? route : site),
+    consumers: route.inForce.consumers,
+    limits: limits.length > 0 ? limits : undefined,
     checker,
     requestHeaders: firstOfEach(request, ({ name }) => name.toLowerCase()),
     responseHeaders: firstOfEach(response, ({ name }) => name.toLowerCase()),

@@ -5,11 +5,12 @@ import { kindOf } from '../blueprint/kind.js';
 import { schemaAt } from '../blueprint/schema-places.js';
 import { mainPort } from '../manifest/backend-ports.js';
 import type { NodePlace } from '../manifest/resolve-params.js';
+import { limitsOf } from '../routing/rate-limits.js';
 import type { ListedBackend, ListedRoute, ListedRule, RouteList } from '../routing/route-views.js';
 import { applicationRoutes, type CompiledRoute } from '../routing/routes.js';
 import type { Backend, BalancerParams, TcpListener, VirtualHost } from '../routing/sites.js';
 import { hasSharedCertificate, serverWords } from '../routing/trace-request.js';
-import { backendRules, entryRules } from '../routing/trace-rules.js';
+import { backendRules, entryRules, limitRule } from '../routing/trace-rules.js';
 import { balancersOf } from './balancers.js';
 
 /** The result for a service that is no load balancer. */
@@ -60,22 +61,27 @@ function siteRoutes(params: BalancerParams, site: VirtualHost): ListedRoute[] {
       backends: shares.map(([name, percent]) => backendView(name, params.backends?.[name], percent)),
       ...(redirect && { redirect }),
       ...(rewrite && { rewrite }),
-      rules: rulesOf(route),
+      rules: rulesOf(site, route),
       ...(route.implied === 'route' && { isImplied: true }),
     };
   });
 }
 
-function rulesOf(route: CompiledRoute): ListedRule[] {
+function rulesOf(site: VirtualHost, route: CompiledRoute): ListedRule[] {
   const { inForce, origin } = route;
   const open = route.public
     ? [{ rule: 'public', text: "without the virtual host's access rules, except deny" }]
     : [];
-  return [
+  const limits = limitsOf(site, route).map((limit) => {
+    const { rule, text } = limitRule(limit);
+    return { rule, text, isInherited: origin === 'spec' && !limit.isOfRoute };
+  });
+  const others = [
     ...open,
     ...entryRules(inForce, { method: 'GET', headers: new Map() }),
     ...backendRules(inForce),
   ].map(({ rule, text }) => ({ rule, text, isInherited: origin === 'spec' && !Object.hasOwn(route, rule) }));
+  return [...others, ...limits];
 }
 
 function serviceRoutes(params: BalancerParams): ListedRoute[] {

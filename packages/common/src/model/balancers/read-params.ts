@@ -23,6 +23,16 @@ const rules = {
   clientCertificates: texts,
   login: mapping({ backend: text, groups: texts }, 'backend'),
   forwardAuth: mapping({ backend: text, path: text }, 'backend'),
+  consumers: mapping(
+    {
+      allow: texts,
+      keys: flag,
+      keyHeader: text,
+      tokens: mapping({ issuer: text, audience: text }, 'issuer', 'audience'),
+    },
+    'allow',
+  ),
+  rateLimit: mapping({ perSecond: number, perConsumer: number, consumers: byName(number) }),
   requestHeaders: byName({}),
   responseHeaders: byName({}),
   hsts: mapping({ days: number }, 'days'),

@@ -47,11 +47,12 @@ function loginRules({ routes = [], deny, allow, clientCertificates, hsts }: Virt
 }
 
 function rulesInForce(site: Rules, route: SiteRoute): Rules {
-  const { allow, passwords, clientCertificates, login, forwardAuth, ...others } = site;
+  const { allow, passwords, consumers, clientCertificates, login, forwardAuth, ...others } = site;
   const asksOthers = route.login !== undefined || route.forwardAuth !== undefined;
   const inherited = {
     ...(allow && { allow }),
     ...(passwords && { passwords }),
+    ...(consumers && { consumers }),
     ...(clientCertificates && { clientCertificates }),
     ...(login && !asksOthers && { login }),
     ...(forwardAuth && !asksOthers && { forwardAuth }),

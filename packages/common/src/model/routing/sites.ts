@@ -17,6 +17,34 @@ export function maintenanceCommand(enabled: boolean, place: string): string {
   return `shoal route maintenance ${enabled ? 'on' : 'off'} ${place.includes('*') ? `'${place}'` : place}`;
 }
 
+/** Bearer tokens of an OpenID provider. */
+export interface TokenRule {
+  readonly issuer: string;
+  readonly audience: string;
+  /** The one that names the consumer. Default `azp`. */
+  readonly claim?: string;
+  readonly keysUrl?: string;
+}
+
+/** Which consumers get in, and how they prove their names. */
+export interface ConsumerRule {
+  /** Names, or `*`. */
+  readonly allow: readonly string[];
+  /** Default true. */
+  readonly keys?: boolean;
+  /** Default `X-Api-Key`. */
+  readonly keyHeader?: string;
+  readonly tokens?: TokenRule;
+}
+
+/** Requests a second, on all nodes of a load balancer together. */
+export interface RateLimit {
+  readonly perSecond?: number;
+  readonly perConsumer?: number;
+  /** In place of `perConsumer`. */
+  readonly consumers?: Names<number>;
+}
+
 /** The rules of a virtual host or a route. */
 export interface Rules {
   readonly allow?: readonly string[];
@@ -29,6 +57,9 @@ export interface Rules {
     readonly path?: string;
     readonly copyHeaders?: readonly string[];
   };
+  readonly consumers?: ConsumerRule;
+  /** A route's limit applies besides that of its virtual host: see `limitsOf`. */
+  readonly rateLimit?: RateLimit;
   readonly requestHeaders?: Names<unknown>;
   readonly responseHeaders?: Names<unknown>;
   readonly hsts?: { readonly days: number; readonly subdomains?: boolean; readonly preload?: boolean };
@@ -142,6 +173,7 @@ export const accessRules = [
   'allow',
   'clientCertificates',
   'passwords',
+  'consumers',
   'login',
   'forwardAuth',
 ] as const;
@@ -150,7 +182,7 @@ export const accessRules = [
 export const ruleNames: readonly (keyof Rules)[] = [
   ...accessRules,
   ...(['requestHeaders', 'responseHeaders', 'hsts', 'cors', 'compress'] as const),
-  ...(['maxBodySize', 'readTimeout', 'stream', 'maintenance'] as const),
+  ...(['maxBodySize', 'readTimeout', 'stream', 'maintenance', 'rateLimit'] as const),
 ];
 
 /** The routes of a virtual host or a TCP listener, and then that one itself. */

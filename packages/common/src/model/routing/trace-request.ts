@@ -1,4 +1,5 @@
 import { listed } from '../../base/text/listed.js';
+import { limitsOf } from './rate-limits.js';
 import type { RouteTrace, TracedBackend, TracedRule } from './route-views.js';
 import { type CompiledRoute, compileRoutes } from './routes.js';
 import {
@@ -15,7 +16,7 @@ import {
   type VirtualHost,
 } from './sites.js';
 import { ambiguityOf, isOtherSpelling, readPath, rewritten } from './spellings.js';
-import { backendRules, entryRules, type RuledRequest } from './trace-rules.js';
+import { backendRules, entryRules, limitRule, type RuledRequest } from './trace-rules.js';
 
 /** A request as it arrives at a load balancer. `headers` includes `host`. */
 export interface TracedRequest extends RuledRequest {
@@ -127,7 +128,10 @@ function traceSite(params: BalancerParams, site: VirtualHost, request: Parsed): 
   const written = routes.slice(0, route.position).filter(({ implied }) => implied !== 'route').length;
   const inSpec = `sites.${params.sites?.indexOf(site)}.${route.origin === 'login' ? 'login' : `routes.${written}`}`;
   const place = route.implied === 'route' ? 'adminNetworks' : inSpec;
-  const rules = entryRules(route.inForce, request, params.maxBodySize);
+  const rules = [
+    ...entryRules(route.inForce, request, params.maxBodySize),
+    ...limitsOf(site, route).map(limitRule),
+  ];
   return {
     ...(route.origin !== 'fallback' && { route: viewOf(route, place) }),
     ...(refusedRewrite(route, request) ?? after(rules, endOf(params, route, request))),

@@ -1,7 +1,8 @@
 import { overlaps, readNetwork } from '../../base/network.js';
 import { listed } from '../../base/text/listed.js';
+import type { CountedLimit } from './rate-limits.js';
 import type { TracedRule } from './route-views.js';
-import { bytesOf, type Rules, type SiteRoute } from './sites.js';
+import { bytesOf, type ConsumerRule, type Rules, type SiteRoute } from './sites.js';
 
 /** What rules know of a request. */
 export interface RuledRequest {
@@ -34,7 +35,7 @@ export function entryRules(
   { method, headers, client }: RuledRequest,
   maxBodySize = '0',
 ): TracedRule[] {
-  const { deny, allow, clientCertificates: names, maintenance, cors, passwords } = rules;
+  const { deny, allow, clientCertificates: names, maintenance, cors, passwords, consumers } = rules;
   const size = rules.maxBodySize ?? maxBodySize;
   const fits = bytesOf(size) === 0 || !(Number(headers.get('content-length')) > bytesOf(size));
   const isDenied = deny && isIn(deny, client);
@@ -73,8 +74,26 @@ export function entryRules(
       ),
     cors && isPreflight && check('cors', 'the load balancer answers preflights', 204, false),
     passwords && check('passwords', `the password of ${some(Object.keys(passwords))}`, 401),
+    consumers && check('consumers', consumerWords(consumers), 401),
   ];
   return found.filter((rule) => !!rule);
+}
+
+function consumerWords({ allow, keys = true, tokens }: ConsumerRule): string {
+  const proofs = [keys && 'an API key', tokens && `a token from ${tokens.issuer}`]
+    .filter(Boolean)
+    .join(' or ');
+  return `${proofs} of ${allow.includes('*') ? 'any consumer' : some(allow)}`;
+}
+
+/** A limit that applies to a request. */
+export function limitRule({ key, perSecond, perConsumer, consumers = {} }: CountedLimit): TracedRule {
+  const rates = [
+    perSecond && `${perSecond}/s in all`,
+    perConsumer && `${perConsumer}/s for each consumer`,
+    ...Object.entries(consumers).map(([name, rate]) => `${rate}/s for ${name}`),
+  ].flatMap((text) => text || []);
+  return check('rateLimit', `at most ${some(rates)}, at ${key.replace(/=$|\?.*/, '')}`, 429);
 }
 
 /** The rules for requests that go to a backend. */

@@ -9,6 +9,8 @@ const table = {
   reach: { response: 'reachResult', timeoutMs: 5000 },
   answers: { response: 'answersResult', timeoutMs: 2500, anyRelease: true },
   visitors: { response: 'visitorsResult', timeoutMs: 2500, bareId: true },
+  consumerKeys: { response: 'consumerKeysResult', timeoutMs: 4000, early: true },
+  consumerUse: { response: 'consumerUseResult', timeoutMs: 5000 },
   findPrograms: { response: 'programsResult', timeoutMs: 90_000, bareId: true },
   serviceReport: { response: 'serviceReportResult', capability: 'makesReports' },
   action: { response: 'actionResult', capability: 'runsApplications' },

@@ -24,6 +24,7 @@ const divisionNames: Readonly<Record<TrafficGrouping, string>> = {
   backend: 'Backends',
   route: 'Routes',
   client: 'Clients',
+  consumer: 'Consumers',
   call: 'Calls',
   connection: 'Connections',
 };

@@ -114,10 +114,18 @@ const headings: Readonly<Record<TrafficTableProps['by'], string>> = {
   backend: 'Backend',
   call: 'Link',
   client: 'Clients',
+  consumer: 'Consumer',
   connection: 'Link',
   node: 'Node',
   route: 'Route',
   service: 'Service',
+};
+
+const refusals: Column<TrafficGroup> = {
+  heading: 'Refused',
+  title: 'Requests over a limit, or for a route that doesn’t admit it',
+  kind: 'number',
+  cell: ({ total }) => total.refused.toLocaleString('en-US'),
 };
 
 /** The traffic of each group, which is also the legend of the charts. */
@@ -167,6 +175,7 @@ export function TrafficTable({ by, view, colors, only, onOnly }: TrafficTablePro
       ),
     },
     ...(isShort ? [] : [share]),
+    ...(by === 'consumer' ? [refusals] : []),
     {
       heading: 'Now',
       title: `Current ${counted} per second`,

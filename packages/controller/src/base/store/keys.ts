@@ -43,6 +43,8 @@ export const keys = {
   node: (name: string): string => `nodes/${name}`,
   targets: 'targets/',
   target: (name: string): string => `targets/${name}`,
+  consumers: 'consumers/',
+  consumer: (name: string): string => `consumers/${name}`,
   drains: 'drains/',
   drain: (name: string): string => `drains/${name}`,
   reports: 'reports/',

@@ -34,6 +34,25 @@ export function addTrafficMetrics(registry: Registry, totals: Pick<TrafficTotals
     'Duration of HTTP calls through local proxies.',
     'callLatencies',
   );
+  addCounter(
+    'shoal_traffic_consumer_requests_total',
+    'Requests of consumers, by status class.',
+    'consumerRequests',
+  );
+  addHistogram(
+    'shoal_traffic_consumer_request_seconds',
+    'Duration of the requests of consumers.',
+    'consumerLatencies',
+  );
+  const refusals = "Requests of consumers that were over a limit, or that a route doesn't admit.";
+  addFamily(
+    registry,
+    { name: 'shoal_traffic_consumer_refusals_total', help: refusals, type: 'counter' },
+    () =>
+      totals
+        .read('consumerRequests')
+        .map(({ labels, counts }) => ({ labels, value: counts[statusClasses.length] ?? 0 })),
+  );
   const help = 'TCP connections through local proxies that have ended, by whether they reached an instance.';
   addFamily(registry, { name: 'shoal_traffic_connections_total', help, type: 'counter' }, () =>
     totals.read('connections').flatMap(resultSeries),

@@ -443,6 +443,12 @@ export function createFakeParts(store: Store = new MemoryStore()): FakeParts {
       add: async () => ({ bans: [], enforcedBy: [] }),
       remove: async ({ networks }) => ({ removed: networks, remaining: [] }),
     },
+    consumers: {
+      list: async () => ({ consumers: [], total: 0, unreached: [] }),
+      create: async () => ({ keys: [], unconfirmed: [] }),
+      rotate: async () => ({ keys: [], unconfirmed: [] }),
+      revoke: async () => ({ keys: [], unconfirmed: [] }),
+    },
     pools: { usage: async () => [], openRequests: async () => [], checkDrain: async () => [] },
     routes: {
       list: async () => ({ tables: [], supportsHosts: false, supportsRules: false, servicePorts: {} }),

@@ -11,6 +11,7 @@ export const serviceComments: Readonly<Record<string, string>> = {
   Blueprints: 'The reusable definitions of services.',
   Certificates: "TLS certificates of services, and the cluster's CA.",
   Cluster: "The cluster's status, the caller's identity, and the list of operations.",
+  Consumers: 'The named clients of APIs, and their keys.',
   Controllers: 'The controllers that share a cluster, and their leader.',
   Drifts: 'Differences between what runs on nodes and what should run.',
   Events: 'Live changes in the cluster, and its timeline.',

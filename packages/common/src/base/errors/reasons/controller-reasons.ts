@@ -260,6 +260,12 @@ export const controllerReasons = {
   'node-cloned': 'conflict',
   /** There is no such node. See `shoal node ls`. */
   'node-unknown': 'not_found',
+  /** This consumer already has an API key. Rotate it instead. */
+  'consumer-exists': 'already_exists',
+  /** No consumer with this name has an API key. See `shoal consumer ls`. */
+  'consumer-unknown': 'not_found',
+  /** The cluster has 10,000 consumers with API keys. */
+  'consumer-limit-reached': 'resource_exhausted',
   /** A node with this name is already enrolled. */
   'node-name-taken': 'already_exists',
   /** An ephemeral node with this name is still running. The name is free once that is down. */

@@ -22,6 +22,10 @@ import type { CheckRequest as _shoal_v1_CheckRequest, CheckRequest__Output as _s
 import type { CheckResult as _shoal_v1_CheckResult, CheckResult__Output as _shoal_v1_CheckResult__Output } from './shoal/v1/CheckResult.js';
 import type { Checkpoint as _shoal_v1_Checkpoint, Checkpoint__Output as _shoal_v1_Checkpoint__Output } from './shoal/v1/Checkpoint.js';
 import type { CompressedManifest as _shoal_v1_CompressedManifest, CompressedManifest__Output as _shoal_v1_CompressedManifest__Output } from './shoal/v1/CompressedManifest.js';
+import type { ConsumerKeysRequest as _shoal_v1_ConsumerKeysRequest, ConsumerKeysRequest__Output as _shoal_v1_ConsumerKeysRequest__Output } from './shoal/v1/ConsumerKeysRequest.js';
+import type { ConsumerKeysResult as _shoal_v1_ConsumerKeysResult, ConsumerKeysResult__Output as _shoal_v1_ConsumerKeysResult__Output } from './shoal/v1/ConsumerKeysResult.js';
+import type { ConsumerUseRequest as _shoal_v1_ConsumerUseRequest, ConsumerUseRequest__Output as _shoal_v1_ConsumerUseRequest__Output } from './shoal/v1/ConsumerUseRequest.js';
+import type { ConsumerUseResult as _shoal_v1_ConsumerUseResult, ConsumerUseResult__Output as _shoal_v1_ConsumerUseResult__Output } from './shoal/v1/ConsumerUseResult.js';
 import type { ControllerMessage as _shoal_v1_ControllerMessage, ControllerMessage__Output as _shoal_v1_ControllerMessage__Output } from './shoal/v1/ControllerMessage.js';
 import type { DatabaseCopies as _shoal_v1_DatabaseCopies, DatabaseCopies__Output as _shoal_v1_DatabaseCopies__Output } from './shoal/v1/DatabaseCopies.js';
 import type { Drain as _shoal_v1_Drain, Drain__Output as _shoal_v1_Drain__Output } from './shoal/v1/Drain.js';
@@ -170,6 +174,10 @@ export interface ProtoGrpcType {
       CheckResult: MessageTypeDefinition<_shoal_v1_CheckResult, _shoal_v1_CheckResult__Output>
       Checkpoint: MessageTypeDefinition<_shoal_v1_Checkpoint, _shoal_v1_Checkpoint__Output>
       CompressedManifest: MessageTypeDefinition<_shoal_v1_CompressedManifest, _shoal_v1_CompressedManifest__Output>
+      ConsumerKeysRequest: MessageTypeDefinition<_shoal_v1_ConsumerKeysRequest, _shoal_v1_ConsumerKeysRequest__Output>
+      ConsumerKeysResult: MessageTypeDefinition<_shoal_v1_ConsumerKeysResult, _shoal_v1_ConsumerKeysResult__Output>
+      ConsumerUseRequest: MessageTypeDefinition<_shoal_v1_ConsumerUseRequest, _shoal_v1_ConsumerUseRequest__Output>
+      ConsumerUseResult: MessageTypeDefinition<_shoal_v1_ConsumerUseResult, _shoal_v1_ConsumerUseResult__Output>
       ControllerMessage: MessageTypeDefinition<_shoal_v1_ControllerMessage, _shoal_v1_ControllerMessage__Output>
       ConvergeState: EnumTypeDefinition
       DatabaseCopies: MessageTypeDefinition<_shoal_v1_DatabaseCopies, _shoal_v1_DatabaseCopies__Output>

@@ -7,7 +7,7 @@ import { mergedLatencies } from './latency-sum.js';
  * What a service's requests are divided by. `all`: not divided; the name is empty. Its calls aren't among them: they are
  * in the divisions of links by the called service, and in `backend` by instance.
  */
-export type Dimension = 'all' | 'backend' | 'client' | 'node' | 'route' | LinkDivision;
+export type Dimension = 'all' | 'backend' | 'client' | 'consumer' | 'node' | 'route' | LinkDivision;
 
 export const linkDivisions: readonly LinkDivision[] = ['call', 'connection'];
 

@@ -4,7 +4,15 @@ import type { CountRow, Dimension, PeriodRows } from './period-counts.js';
 import { slotMs } from './recent-slots.js';
 
 /** Divisions that nodes send. */
-const divisions: readonly Dimension[] = ['all', 'route', 'backend', 'client', 'call', 'connection'];
+const divisions: readonly Dimension[] = [
+  'all',
+  'route',
+  'backend',
+  'client',
+  'consumer',
+  'call',
+  'connection',
+];
 /** Longest name that is stored, characters. */
 export const longestName: number = 200;
 

@@ -26,7 +26,7 @@ export function clusterTables(
     ([service, , , ...counts]): CountRow => [service, 'node', node, ...counts],
   );
   return [
-    ...['all', 'route', 'backend', 'client', ...linkDivisions].map(of),
+    ...['all', 'route', 'backend', 'client', 'consumer', ...linkDivisions].map(of),
     { table: 'node', rows: byNode },
     { table: siteTable(site), rows },
   ];
@@ -70,7 +70,7 @@ export function placeOf(
     archive: 'cluster',
     table: isWhole ? division : siteTable(site),
     selection: { by: division, service },
-    ...(site === undefined && division !== 'all'
+    ...(site === undefined && division !== 'all' && division !== 'consumer'
       ? { whole: { table: 'all', selection: { by: 'all', service } } }
       : {}),
     group: by === 'node' ? (_service, name) => (isAsked(name) ? name : undefined) : groupName(by),

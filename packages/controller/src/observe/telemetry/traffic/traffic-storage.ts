@@ -318,7 +318,7 @@ export async function openTrafficStorage(options: TrafficStorageOptions): Promis
   const cluster = await TrafficArchive.open({
     ...shared,
     dir: join(dir, 'cluster'),
-    slots: ['all', 'backend', 'client', 'node', 'route', ...linkDivisions],
+    slots: ['all', 'backend', 'client', 'consumer', 'node', 'route', ...linkDivisions],
   });
   // Slots of each node with all divisions would need too much memory in large clusters.
   const nodes = await TrafficArchive.open({

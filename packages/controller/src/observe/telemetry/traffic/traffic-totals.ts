@@ -34,7 +34,9 @@ export type TotalsTable =
   | 'backendLatencies'
   | 'calls'
   | 'callLatencies'
-  | 'connections';
+  | 'connections'
+  | 'consumerRequests'
+  | 'consumerLatencies';
 
 interface Table {
   /** In the order in which `BoundedCounters` replaces them. */
@@ -52,6 +54,8 @@ const tables: Readonly<Record<TotalsTable, Table>> = {
   calls: { labels: ['node', 'caller', 'service'], limits: [2000, 2000, 500], idleMs: hourMs },
   callLatencies: { labels: ['caller', 'service'], limits: [500, 100], idleMs: hourMs },
   connections: { labels: ['node', 'caller', 'service'], limits: [2000, 2000, 500], idleMs: hourMs },
+  consumerRequests: { labels: ['consumer', 'service'], limits: [1000, 100], idleMs: 24 * hourMs },
+  consumerLatencies: { labels: ['consumer', 'service'], limits: [200, 100], idleMs: hourMs },
 };
 
 /** Counters, in the order of `statusClasses` or `latencyBounds`. */
@@ -84,6 +88,9 @@ export class TrafficTotals {
     calls: new BoundedCounters(tables.calls.limits, statusClasses.length),
     callLatencies: new BoundedCounters(tables.callLatencies.limits, latencyBounds.length + 1),
     connections: new BoundedCounters(tables.connections.limits, statusClasses.length),
+    // The last one counts refusals.
+    consumerRequests: new BoundedCounters(tables.consumerRequests.limits, statusClasses.length + 1),
+    consumerLatencies: new BoundedCounters(tables.consumerLatencies.limits, latencyBounds.length + 1),
   };
 
   constructor(options: TrafficTotalsOptions) {
@@ -105,6 +112,11 @@ export class TrafficTotals {
         } else if (sent.by === 'backend') {
           addStatuses(backendRequests.countsOf([node, name, service], now), sent);
           addLatencies(backendLatencies.countsOf([name, service], now), sent);
+        } else if (sent.by === 'consumer') {
+          const counts = this.#counters.consumerRequests.countsOf([name, service], now);
+          addStatuses(counts, sent);
+          increase(counts, statusClasses.length, sent.refused);
+          addLatencies(this.#counters.consumerLatencies.countsOf([name, service], now), sent);
         } else if (sent.by === 'call') {
           addStatuses(calls.countsOf([node, service, name], now), sent);
           addLatencies(callLatencies.countsOf([service, name], now), sent);

@@ -22,6 +22,8 @@ import type { FindDataResult as _shoal_v1_FindDataResult, FindDataResult__Output
 import type { ReachResult as _shoal_v1_ReachResult, ReachResult__Output as _shoal_v1_ReachResult__Output } from '../../shoal/v1/ReachResult.js';
 import type { VisitorsResult as _shoal_v1_VisitorsResult, VisitorsResult__Output as _shoal_v1_VisitorsResult__Output } from '../../shoal/v1/VisitorsResult.js';
 import type { DrillResult as _shoal_v1_DrillResult, DrillResult__Output as _shoal_v1_DrillResult__Output } from '../../shoal/v1/DrillResult.js';
+import type { ConsumerKeysResult as _shoal_v1_ConsumerKeysResult, ConsumerKeysResult__Output as _shoal_v1_ConsumerKeysResult__Output } from '../../shoal/v1/ConsumerKeysResult.js';
+import type { ConsumerUseResult as _shoal_v1_ConsumerUseResult, ConsumerUseResult__Output as _shoal_v1_ConsumerUseResult__Output } from '../../shoal/v1/ConsumerUseResult.js';
 import type { Long } from '@grpc/proto-loader';
 
 export interface AgentMessage {
@@ -106,6 +108,8 @@ export interface AgentMessage {
   'reachResult'?: (_shoal_v1_ReachResult | null);
   'visitorsResult'?: (_shoal_v1_VisitorsResult | null);
   'drillResult'?: (_shoal_v1_DrillResult | null);
+  'consumerKeysResult'?: (_shoal_v1_ConsumerKeysResult | null);
+  'consumerUseResult'?: (_shoal_v1_ConsumerUseResult | null);
   '_probeResult'?: "probeResult";
   '_programsResult'?: "programsResult";
   '_serviceReportResult'?: "serviceReportResult";
@@ -120,6 +124,8 @@ export interface AgentMessage {
   '_addressResult'?: "addressResult";
   '_visitorsResult'?: "visitorsResult";
   '_drillResult'?: "drillResult";
+  '_consumerKeysResult'?: "consumerKeysResult";
+  '_consumerUseResult'?: "consumerUseResult";
 }
 
 export interface AgentMessage__Output {
@@ -204,6 +210,8 @@ export interface AgentMessage__Output {
   'reachResult'?: (_shoal_v1_ReachResult__Output | null);
   'visitorsResult'?: (_shoal_v1_VisitorsResult__Output | null);
   'drillResult'?: (_shoal_v1_DrillResult__Output | null);
+  'consumerKeysResult'?: (_shoal_v1_ConsumerKeysResult__Output | null);
+  'consumerUseResult'?: (_shoal_v1_ConsumerUseResult__Output | null);
   '_probeResult'?: "probeResult";
   '_programsResult'?: "programsResult";
   '_serviceReportResult'?: "serviceReportResult";
@@ -218,4 +226,6 @@ export interface AgentMessage__Output {
   '_addressResult'?: "addressResult";
   '_visitorsResult'?: "visitorsResult";
   '_drillResult'?: "drillResult";
+  '_consumerKeysResult'?: "consumerKeysResult";
+  '_consumerUseResult'?: "consumerUseResult";
 }

@@ -28,6 +28,10 @@ export interface AnswersWindow {
    * gRPC calls whose status the log doesn't show.
    */
   'unknownStatuses'?: (number);
+  /**
+   * Like `routes`, for each consumer apart.
+   */
+  'consumers'?: (_shoal_v1_AnswersOfRoute)[];
 }
 
 /**
@@ -56,4 +60,8 @@ export interface AnswersWindow__Output {
    * gRPC calls whose status the log doesn't show.
    */
   'unknownStatuses': (number);
+  /**
+   * Like `routes`, for each consumer apart.
+   */
+  'consumers': (_shoal_v1_AnswersOfRoute__Output)[];
 }

@@ -27,6 +27,8 @@ import type { OpenRequestsRequest as _shoal_v1_OpenRequestsRequest, OpenRequests
 import type { FindDataRequest as _shoal_v1_FindDataRequest, FindDataRequest__Output as _shoal_v1_FindDataRequest__Output } from '../../shoal/v1/FindDataRequest.js';
 import type { ReachRequest as _shoal_v1_ReachRequest, ReachRequest__Output as _shoal_v1_ReachRequest__Output } from '../../shoal/v1/ReachRequest.js';
 import type { DrillRequest as _shoal_v1_DrillRequest, DrillRequest__Output as _shoal_v1_DrillRequest__Output } from '../../shoal/v1/DrillRequest.js';
+import type { ConsumerKeysRequest as _shoal_v1_ConsumerKeysRequest, ConsumerKeysRequest__Output as _shoal_v1_ConsumerKeysRequest__Output } from '../../shoal/v1/ConsumerKeysRequest.js';
+import type { ConsumerUseRequest as _shoal_v1_ConsumerUseRequest, ConsumerUseRequest__Output as _shoal_v1_ConsumerUseRequest__Output } from '../../shoal/v1/ConsumerUseRequest.js';
 import type { Long } from '@grpc/proto-loader';
 
 export interface ControllerMessage {
@@ -138,6 +140,8 @@ export interface ControllerMessage {
    */
   'visitors'?: (string);
   'drill'?: (_shoal_v1_DrillRequest | null);
+  'consumerKeys'?: (_shoal_v1_ConsumerKeysRequest | null);
+  'consumerUse'?: (_shoal_v1_ConsumerUseRequest | null);
   '_probe'?: "probe";
   '_findPrograms'?: "findPrograms";
   '_serviceReport'?: "serviceReport";
@@ -158,6 +162,8 @@ export interface ControllerMessage {
   '_firewallPolicy'?: "firewallPolicy";
   '_visitors'?: "visitors";
   '_drill'?: "drill";
+  '_consumerKeys'?: "consumerKeys";
+  '_consumerUse'?: "consumerUse";
 }
 
 export interface ControllerMessage__Output {
@@ -269,6 +275,8 @@ export interface ControllerMessage__Output {
    */
   'visitors'?: (string);
   'drill'?: (_shoal_v1_DrillRequest__Output | null);
+  'consumerKeys'?: (_shoal_v1_ConsumerKeysRequest__Output | null);
+  'consumerUse'?: (_shoal_v1_ConsumerUseRequest__Output | null);
   '_probe'?: "probe";
   '_findPrograms'?: "findPrograms";
   '_serviceReport'?: "serviceReport";
@@ -289,4 +297,6 @@ export interface ControllerMessage__Output {
   '_firewallPolicy'?: "firewallPolicy";
   '_visitors'?: "visitors";
   '_drill'?: "drill";
+  '_consumerKeys'?: "consumerKeys";
+  '_consumerUse'?: "consumerUse";
 }

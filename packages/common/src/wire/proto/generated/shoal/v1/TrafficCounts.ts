@@ -7,6 +7,7 @@
 export interface TrafficCounts {
   /**
    * `all`: every request, with an empty name. `route`, `backend`, `client`: the same requests, divided.
+   * `consumer`: those that have one.
    * `call`, `connection`: the service's HTTP calls and TCP connections through its local proxy, by the called service. They
    * are not in `all`. `backend` also has those calls, by instance.
    */
@@ -42,6 +43,7 @@ export interface TrafficCounts {
 export interface TrafficCounts__Output {
   /**
    * `all`: every request, with an empty name. `route`, `backend`, `client`: the same requests, divided.
+   * `consumer`: those that have one.
    * `call`, `connection`: the service's HTTP calls and TCP connections through its local proxy, by the called service. They
    * are not in `all`. `backend` also has those calls, by instance.
    */
