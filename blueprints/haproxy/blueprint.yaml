@@ -193,7 +193,7 @@ variables:
   membersScript: "{{ directory }}/shoal-members.lua"
   consumersScript: "{{ directory }}/shoal-consumers.lua"
   knowsConsumers: "{% if params.compiled.uses contains 'consumers' or params.compiled.uses contains 'rateLimit' %}yes{% endif %}"
-  # Threads must share the limits. Before 2.6.15, one request can't use both shared programs and those of its thread.
+  # Threads must share the limits. The other programs follow, so that a request never changes between two states of Lua.
   loadLua: "lua-load{% if knowsConsumers == '' %}-per-thread{% endif %}"
   # haproxy reads this file while it runs, so it is inside its chroot.
   poolsFile: "{% if supervisor == 'systemd' %}/var/lib/haproxy{% else %}{{ service.directory }}{% endif %}/shoal-pools"

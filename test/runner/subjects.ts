@@ -392,6 +392,10 @@ export const subjects: readonly Subject[] = [
     [lab('edge/routes-'), integration('api-rights.')],
   ),
   subject(
+    [controller('edge/consumers/'), agent('consumers/'), docs('guides/consumers.md')],
+    [lab('gateways/consumers.')],
+  ),
+  subject(
     [controller('changes/ephemeral/'), docs('guides/autoscaling.md')],
     [lab('gateways/ephemeral-nodes.')],
   ),
