@@ -74,7 +74,8 @@ export function serving(name: string, host: string, svc = 'gateway:h', drain = '
 /** The requests in its access log, as the agent reads them. */
 export function loggedRequests(balancer: Balancer, host: TestHost): LoggedRequest[] {
   return accessLog(balancer, host).flatMap(
-    (line) => requestOfLine('json', line, { status: 'status', seconds: 'duration' }, 0) ?? [],
+    (line) =>
+      requestOfLine('json', line, { status: 'status', seconds: 'duration', refused: 'refused' }, 0) ?? [],
   );
 }
 
