@@ -17,6 +17,7 @@ import { operations } from './operations/operations.js';
 import { propagation, propagationParts, sizesOf } from './propagation/propagation.js';
 import { reconnect } from './propagation/reconnect.js';
 import { compareCalls } from './routing/calls.js';
+import { traefik } from './routing/consumer-costs.js';
 import { largePlans } from './routing/large-plans.js';
 import { streamModule } from './routing/nginx-by-hand.js';
 import { compareRouting, routingParts } from './routing/routing.js';
@@ -177,7 +178,7 @@ const benchmarks: Readonly<Record<string, Benchmark>> = {
   },
   routing: {
     summary:
-      'the load balancers beside hand-written configurations, and the cost of each rule (12 minutes; --trials N rounds, --seconds N each, --part sites|https|hosts|rules)',
+      'the load balancers beside hand-written configurations, and the cost of each rule (12 minutes; --trials N rounds, --seconds N each, --part sites|https|hosts|rules|consumers)',
     options: ['trials', 'seconds', 'part'],
     validate: (flags) => partsOf(flags, routingParts),
     needs: () => [
@@ -191,6 +192,11 @@ const benchmarks: Readonly<Record<string, Benchmark>> = {
         what: 'oauth2-proxy',
         remedy: 'Install it: node scripts/programs/oauth2-proxy.mjs --install',
         isMet: () => existsSync(oauth2Proxy),
+      },
+      {
+        what: 'Traefik',
+        remedy: 'Install it: node scripts/programs/traefik.mjs --install',
+        isMet: () => existsSync(traefik),
       },
     ],
     run: compareRouting,

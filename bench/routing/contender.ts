@@ -20,6 +20,14 @@ export interface Round {
   readonly microseconds: number;
 }
 
+/** A load balancer on some host, and the requests for it. */
+export interface Contender {
+  manifest(host: HostUnderTrial): Promise<Manifest>;
+  readonly probes: readonly Probe[];
+  /** Default: the probes, by HTTP/1.1. */
+  readonly load?: (host: HostUnderTrial) => Promise<Round>;
+}
+
 /** Number of wrk's connections. */
 export const connections = 32;
 

@@ -4,7 +4,9 @@ import { balancerVersions } from '../balancers/versions.js';
 import { type BenchOptions, partsOf } from '../shared/arguments.js';
 import { HostUnderTrial, manifestOf } from '../shared/host-under-trial.js';
 import type { Figure, Measurement } from '../shared/report.js';
+import { consumerCosts } from './consumer-costs.js';
 import {
+  type Contender,
   checkAnswers,
   chooseCores,
   confined,
@@ -20,7 +22,7 @@ import { nginxAsBackends, nginxByHand } from './nginx-by-hand.js';
 import { figuresOf, interleaved } from './rounds.js';
 import { ruleCosts } from './rule-costs.js';
 import { ruleBackend, writeCertificate } from './rule-servers.js';
-import { type Job, listenPort, type Probe, paramsOf, ports, probesOf, services } from './sites.js';
+import { type Job, listenPort, paramsOf, ports, probesOf, services } from './sites.js';
 
 const network = `127.97.${process.pid % 250}`;
 const nodes = [`${network}.1`, `${network}.2`];
@@ -28,7 +30,7 @@ const outside = `${network}.3`;
 const nginx = 'nginx -e error.log -p "$PWD/" -c';
 
 /** What `--part` can name. */
-export const routingParts = ['sites', 'https', 'hosts', 'rules'] as const;
+export const routingParts = ['sites', 'https', 'hosts', 'rules', 'consumers'] as const;
 
 /** Whether the blueprints' configurations are as fast as hand-written ones, and what virtual hosts and rules cost. */
 export async function compareRouting(options: BenchOptions): Promise<Measurement> {
@@ -51,6 +53,8 @@ export async function compareRouting(options: BenchOptions): Promise<Measurement
       https: (balancer: Balancer) => compareHttps(balancer, writeCertificate(backends.directory), plan),
       hosts: (balancer: Balancer) => virtualHostCosts(balancer, plan),
       rules: (balancer: Balancer) => ruleCosts(balancer, { network, outside }, plan),
+      consumers: (balancer: Balancer) =>
+        balancer === 'haproxy' ? consumerCosts(outside, (all) => measureAll(all, plan)) : [],
     };
     for (const part of partsOf(options, routingParts)) {
       for (const balancer of balancers) {
@@ -98,7 +102,7 @@ function byHand(withExtras: boolean): Configure {
 async function compare(balancer: Balancer, sites: number, plan: Plan): Promise<Figure[]> {
   const more = Array.from({ length: sites - 10 }, (_, index) => `site${index + 11}`);
   const contenders = Object.values(configurations).map((configure) => ({
-    manifest: (address: string) => configure(balancer, { address, nodes, outside, more }),
+    manifest: ({ address }: HostUnderTrial) => configure(balancer, { address, nodes, outside, more }),
     probes: probesOf(more),
   }));
   const [ours = [], ...others] = await measureAll(contenders, plan);
@@ -115,7 +119,8 @@ async function compareHttps(balancer: Balancer, pem: string, plan: Plan): Promis
     const contenders = Object.values(configurations)
       .slice(0, 2)
       .map((configure) => ({
-        manifest: (address: string) => configure(balancer, { address, nodes, outside, more: [], pem }),
+        manifest: ({ address }: HostUnderTrial) =>
+          configure(balancer, { address, nodes, outside, more: [], pem }),
         probes: probesOf([]),
         load: (host: HostUnderTrial) => measureHttps(host, isNew, plan.seconds, plan.cores.others),
       }));
@@ -153,14 +158,6 @@ async function virtualHostCosts(balancer: Balancer, plan: Plan): Promise<Figure[
   );
 }
 
-/** A load balancer at some address, and the requests for it. */
-interface Contender {
-  manifest(address: string): Promise<Manifest>;
-  readonly probes: readonly Probe[];
-  /** Default: the probes, by HTTP/1.1. */
-  readonly load?: (host: HostUnderTrial) => Promise<Round>;
-}
-
 /** Runs the load balancers side by side, and returns the rounds of each. */
 async function measureAll(
   contenders: readonly Contender[],
@@ -175,7 +172,7 @@ async function measureAll(
   try {
     await Promise.all(
       running.map(async ({ manifest, host, probes }) => {
-        await host.converge(confined(await manifest(host.address), cores.balancer));
+        await host.converge(confined(await manifest(host), cores.balancer));
         await checkAnswers(host, probes);
       }),
     );
