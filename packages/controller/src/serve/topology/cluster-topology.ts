@@ -27,6 +27,7 @@ import { noRequests } from '../status/service-backends.js';
 import { diagnose } from './diagnose.js';
 import { calledServices, entryServices } from './entry-services.js';
 import { explainedBy, faultsOf } from './faults.js';
+import { gatewayTraffic } from './gateway-traffic.js';
 import { Graph } from './graph.js';
 import { instancesOf } from './instances.js';
 import { linkTraffic } from './link-traffic.js';
@@ -79,13 +80,18 @@ export class ClusterTopology {
 
   async #view(scope: ResolvedScope | undefined): Promise<TopologyView> {
     const snapshot = await this.#snapshot(scope);
-    const traffic = linkTraffic(snapshot.graph, (groupsOf) =>
-      this.#deps.traffic.recentSums(
-        minuteMs,
-        (node, service, ...rest) =>
-          (scope?.has(node, service) ?? true) ? groupsOf(node, service, ...rest) : [],
-        true,
-      ),
+    const { stats } = scope === undefined ? this.#deps : scopedSources(this.#deps, scope);
+    const gateways = await gatewayTraffic(snapshot, stats);
+    const traffic = linkTraffic(
+      snapshot.graph,
+      (groupsOf) =>
+        this.#deps.traffic.recentSums(
+          minuteMs,
+          (node, service, ...rest) =>
+            (scope?.has(node, service) ?? true) ? groupsOf(node, service, ...rest) : [],
+          true,
+        ),
+      gateways,
     );
     const refusals = this.#deps.firewallReports?.refusals(scope && snapshot.hasService) ?? new Map();
     return topologyView(this.#analyze(snapshot, scope), traffic, refusals);

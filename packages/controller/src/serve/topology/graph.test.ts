@@ -163,3 +163,34 @@ t.test('of many instances, those with problems are listed', async (t) => {
     instances: { length: 12, 10: { node: 'n499' }, 11: { node: 'n500' } },
   });
 });
+
+t.test("a gateway's outside servers get its counters, unless they share a URL pattern", async (t) => {
+  const cluster = await TestCluster.open(
+    t,
+    `
+  gw:
+    blueprint: krakend
+    nodes: [n1]
+    params:
+      hosts: ["https://orders.example"]
+      endpoints:
+        - { path: "/a/{id}", backends: [{ urlPattern: "/orders/{id}" }, { urlPattern: /open.json }] }
+        - { path: /b, backends: [{ urlPattern: /, hosts: ["http://b.example"] }] }
+        - { path: /c, backends: [{ urlPattern: /, hosts: ["http://c.example"] }] }
+`,
+  );
+  for (const [pattern, requests] of Object.entries({ '/orders/{{.Id}}': 70, '/open.json': 30, '/': 9 })) {
+    cluster.metrics[`service.gw.backend.${pattern}.requests_total`] = requests;
+    cluster.metrics[`service.gw.backend.${pattern}.errors_total`] = 1;
+  }
+  t.same((await edgesOf(cluster)).filter((edge) => edge.startsWith('gw')).sort(), [
+    'gw > b.example:80 http ?',
+    'gw > c.example:80 http ?',
+    'gw > orders.example:443 http 100',
+  ]);
+  const { vertices } = await cluster.topology.view();
+  t.match(
+    vertices.find(({ name }) => name === 'orders.example:443'),
+    { traffic: { perSecond: 2, errorRate: 0.02 } },
+  );
+});

@@ -1,6 +1,7 @@
 import { getOrAdd, type TopologyEdge, type TrafficFigures } from '@shoal/common';
 import type { GroupsOf } from '../../observe/telemetry/storage.js';
 import { noRequests } from '../status/service-backends.js';
+import type { GatewayLink } from './gateway-traffic.js';
 import { backendsOf, type Graph, isCalled, type Vertex } from './graph.js';
 
 /** Undefined: nothing measures it. */
@@ -19,6 +20,7 @@ const mostUnnamed = 0.05;
 export function linkTraffic(
   graph: Graph,
   sum: (groupsOf: GroupsOf) => ReadonlyMap<string, TrafficFigures>,
+  gateways: readonly GatewayLink[],
 ): LinkTraffic {
   const entries = httpEntries(graph);
   // The nodes of each service whose logs name backends, and the number of such names on each edge.
@@ -76,11 +78,14 @@ export function linkTraffic(
     );
     return isAlone && backends.length > 0 ? passedOn(balancer, backends, entry.id) : undefined;
   };
+  /** Figures from logs and from counters can't be added up. */
+  const ofServer = (vertex: Vertex) => {
+    const [counted, other] = gateways.filter(({ to }) => to === vertex);
+    const logged = sums.get(`to ${vertex.id}`);
+    return incomplete.has(vertex) || other || (counted && logged) ? undefined : (logged ?? counted?.figures);
+  };
   return {
-    ofVertex: (vertex) =>
-      vertex.kind === 'entry'
-        ? ofEntry(vertex)
-        : (own(vertex) ?? (incomplete.has(vertex) ? undefined : sums.get(`to ${vertex.id}`))),
+    ofVertex: (vertex) => (vertex.kind === 'entry' ? ofEntry(vertex) : (own(vertex) ?? ofServer(vertex))),
     mayLackErrors(entry) {
       const [balancer] = entry.edges.keys();
       if (entry.kind !== 'entry' || balancer === undefined || ofEntry(entry) === own(balancer)) return false;
@@ -90,6 +95,8 @@ export function linkTraffic(
       const key = edgeKey(from, to);
       const kind = from.edges.get(to);
       if (isCalled(from, to)) return callFigures(kind, sums.get(key), sums.get(`connections ${key}`));
+      const counted = gateways.find((link) => link.from === from && link.to === to);
+      if (counted) return { traffic: counted.figures };
       // Logs have only a part of what is asked of a login proxy, and may name an outside server differently.
       const isLogged = kind === 'http' && (to.wiring || sums.has(key));
       const traffic = from.kind === 'entry' ? ofEntry(from) : isLogged && passedOn(from, [to], key);

@@ -97,7 +97,18 @@ export class TestCluster {
         primaries: { of: () => undefined },
       },
       traffic,
-      stats: { query: async () => [], latest: () => [{ node: 'n1', at: clock.now, values: this.metrics }] },
+      stats: {
+        query: async ({ metrics = [] }) =>
+          metrics.map((metric) => ({
+            node: 'n1',
+            metric,
+            points: [
+              [clock.now - 50_000, 0],
+              [clock.now, this.metrics[metric] ?? 0],
+            ],
+          })),
+        latest: () => [{ node: 'n1', at: clock.now, values: this.metrics }],
+      },
       alerts: {
         notices: () => this.alerts,
         limits: { errorRate: 0.05, minRequests: 20 },

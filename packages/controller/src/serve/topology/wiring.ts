@@ -171,6 +171,13 @@ const defaultPorts = new Map(
   }),
 );
 
+/** `address` is `host:port`; undefined if the text is neither that nor a URL. */
+export function serverIn(text: string): { scheme: string; address: string | undefined } {
+  const [, scheme = '', host, port = defaultPorts.get(scheme)] =
+    /^(?:([a-z:+]+):\/\/(?:.*@)?)?([\w.-]+|\[[\da-f:]+\])(?::(\d+))?(?:[/?][^@]*)?$/.exec(text) ?? [];
+  return { scheme, address: host === undefined || port === undefined ? undefined : `${host}:${port}` };
+}
+
 /** Addresses that parameters have as plain text. Of a URL, only host and port are kept. */
 function mentionedLinks(value: unknown, path: DocumentPath): Link[] {
   if (typeof value === 'object' && value !== null) {
@@ -180,10 +187,9 @@ function mentionedLinks(value: unknown, path: DocumentPath): Link[] {
     return Object.entries(value).flatMap(([key, inner]) => mentionedLinks(inner, [...path, key]));
   }
   if (typeof value !== 'string') return [];
-  const [, scheme = '', host, port = defaultPorts.get(scheme)] =
-    /^(?:([a-z:+]+):\/\/(?:.*@)?)?([\w.-]+|\[[\da-f:]+\])(?::(\d+))?(?:[/?][^@]*)?$/.exec(value) ?? [];
-  if (host === undefined || port === undefined) return [];
-  const to = { addresses: [`${host}:${port}`] };
+  const { scheme, address } = serverIn(value);
+  if (address === undefined) return [];
+  const to = { addresses: [address] };
   const isHttp = /^(https?)?$/.test(scheme);
   if (isHttp && isUpstream(path)) return [{ to, kind: 'http' }];
   if (path.at(-1) === 'issuer') return [{ to, kind: 'auth' }];
