@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../../docs/schemas/blueprint.schema.json
 name: adopted-krakend
-version: 1.0.0
+version: 1.1.0
 description: KrakenD that was already running on the host, with its own configuration files (shoal host adopt)
 
 parameters:
@@ -15,6 +15,12 @@ parameters:
     examples: [{ /etc/krakend/example: "" }]
     description: Configuration files by path. A file that you remove here is removed from the host
   #include shared/adopted/parameters.yaml
+  statsUrl:
+    type: string
+    pattern: '^(http://\S+)?$'
+    expected: a URL such as http://127.0.0.1:8090/__stats
+    default: ""
+    description: The page of its telemetry/metrics, from which the agent reads the figures of endpoints and backends
 
 steps:
   - id: files
@@ -27,6 +33,11 @@ steps:
     type: service
 
 #include shared/adopted/supervision.yaml
+
+metrics:
+  - type: krakend
+    url: "{{ params.statsUrl }}"
+    when: params.statsUrl != ''
 
 logs:
   - source: access

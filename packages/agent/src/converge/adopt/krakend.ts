@@ -5,12 +5,15 @@ import { filesAt } from '../existing/existing-files.js';
 import type { ConfigFiles } from './config-files.js';
 import { checksOf, flagValues, type Invocation, originOf, type Program } from './program.js';
 
-/** The settings that locate the health page. */
+/** The settings that locate the pages for health and figures. */
 interface Settings {
   readonly port?: number;
   readonly listen_ip?: string;
   readonly tls?: { readonly disabled?: boolean };
-  readonly extra_config?: { readonly router?: { readonly health_path?: string } };
+  readonly extra_config?: {
+    readonly router?: { readonly health_path?: string };
+    readonly 'telemetry/metrics'?: { readonly listen_address?: string; readonly endpoint_disabled?: boolean };
+  };
 }
 
 /** The value of a flag, also from `--flag=value` and from joined flags such as `-dc`. */
@@ -53,6 +56,13 @@ export const krakend: Program = {
     const [origin] = originOf(`${settings?.listen_ip ?? ''}:${port ?? ''}`, isTls);
     if (origin === undefined) return {};
     const page = settings?.extra_config?.router?.health_path ?? '/__health';
-    return { ...checksOf([origin]), probes: [`${origin}${page}`] };
+    const metrics = settings?.extra_config?.['telemetry/metrics'];
+    const [stats] =
+      metrics && !metrics.endpoint_disabled ? originOf(metrics.listen_address ?? ':8090', false) : [];
+    return {
+      ...checksOf([origin]),
+      probes: [`${origin}${page}`],
+      ...(stats && { statsUrl: `${stats}/__stats` }),
+    };
   },
 };

@@ -61,6 +61,24 @@ t.test("KrakenD's flexible configuration includes its directories", async (t) =>
   });
 });
 
+t.test("KrakenD's figures are read where it shows them", async (t) => {
+  const file = (metrics?: object) => JSON.stringify({ extra_config: { 'telemetry/metrics': metrics } });
+  const files = {
+    a: file({}),
+    b: file({ listen_address: '10.0.0.1:91' }),
+    c: file({ endpoint_disabled: true }),
+    d: file(),
+  };
+  const directory = t.testdir(files);
+  const found = await Promise.all(
+    Object.keys(files).map((name) => read(krakend, directory, `krakend run -c ${name}`)),
+  );
+  t.same(
+    found.map(({ monitoring }) => monitoring.statsUrl),
+    ['http://127.0.0.1:8090/__stats', 'http://10.0.0.1:91/__stats', undefined, undefined],
+  );
+});
+
 t.test('large and binary files are refused', async (t) => {
   const directory = t.testdir({ large: '#'.repeat(600_000), binary: 'a\0' });
   await t.rejects(read(haproxy, directory, 'haproxy -f large'), /limit of 512 KiB/);

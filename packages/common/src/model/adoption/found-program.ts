@@ -22,6 +22,7 @@ export type CarriedFile =
 export interface AdoptedMonitoring {
   readonly health?: string;
   readonly probes?: readonly string[];
+  readonly statsUrl?: string;
   readonly accessLogs?: readonly string[];
   readonly errorLogs?: readonly string[];
 }
