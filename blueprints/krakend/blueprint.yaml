@@ -31,7 +31,7 @@ parameters:
       properties:
         path:
           type: string
-          pattern: '^(?!/__)(?=/)[^*?&%]*$'
+          pattern: "^(?!/__)(?=/)[^*?&%]*$"
           expected: &path >-
             a path such as /users/{id} that has no ?, & or %, and doesn't begin with /__. Only KrakenD Enterprise has the
             wildcard *
@@ -74,7 +74,7 @@ parameters:
                 description: "HTTP method of the call to the backend. Default: the endpoint's method"
               encoding:
                 type: string
-                enum: [json, safejson, xml, rss, string, no-op]
+                enum: [json, safejson, fast-json, xml, rss, string, no-op]
                 description: >-
                   Format of the backend's response. json (default) must be an object, and safejson can be any JSON. Only
                   no-op passes on a status other than 200 and 201
@@ -245,7 +245,7 @@ parameters:
                 properties:
                   host: *host
                   encoding:
-                    not: { enum: [yaml, fast-json] }
+                    not: { const: yaml }
                     expected: an encoding of KrakenD's Community Edition, which would read this one as json
                   extra_config: &extra
                     type: object

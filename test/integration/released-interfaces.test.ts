@@ -88,6 +88,9 @@ t.test('every metric still exists, with its type', async (t) => {
   t.same(missing(await linesOf('metrics.txt'), present), []);
 });
 
+/** Breaks that have a step in the changelog. KrakenD's Community Edition reads this encoding as JSON. */
+const withdrawn = /\.backends\[\]\.encoding = "yaml"$/;
+
 t.test('configuration files still have all their keys', async (t) => {
   const schemas: Record<string, Schema> = JSON.parse(await textOf('schemas.json.gz'));
   t.equal(Object.keys(schemas).length, 4);
@@ -95,7 +98,8 @@ t.test('configuration files still have all their keys', async (t) => {
     const before = schemaLines(name, schema);
     const now = JSON.parse(await readFile(join(root, 'docs/schemas', name), 'utf8'));
     t.ok(before.size > 20);
-    t.same(missing(before, schemaLines(name, now)), [], name);
+    const lost = missing(before, schemaLines(name, now)).filter((line) => !withdrawn.test(line));
+    t.same(lost, [], name);
   }
 });
 

@@ -1,7 +1,7 @@
 /** The guides that each lab test `manual-NAME` follows on real hosts. */
 export const guidesOnHosts = {
   balancers: 'load-balancing tcp-services outer-load-balancer floating-address backend-ports maintenance',
-  routes: 'virtual-hosts access headers canaries floods maintenance-page',
+  routes: 'virtual-hosts access headers canaries floods maintenance-page consumers',
   keys: 'import-certificate internal-tls cluster-ca signing-keys',
   apps: 'deploy static-sites tasks migrations workers one-instance service-commands remove-service',
   operations: 'drift troubleshooting logs outages log-files busy-logs first-blueprint',

@@ -94,7 +94,12 @@ consumers: &consumers
       minItems: 1
       maxItems: 1000
       uniqueItems: true
-      items: { type: string, pattern: '^(\*|[A-Za-z0-9][A-Za-z0-9._@:-]{0,99})$', expected: 'a consumer''s name, or "*"' }
+      items:
+        {
+          type: string,
+          pattern: '^(\*|[A-Za-z0-9][A-Za-z0-9._@:-]{0,99})$',
+          expected: 'a consumer''s name, or "*"',
+        }
       description: Names of the consumers that have access. Others get a 403. "*" admits all
     keys:
       type: boolean
@@ -139,14 +144,20 @@ rateLimit: &rateLimit
   minProperties: 1
   properties:
     perSecond:
-      { type: integer, minimum: 1, maximum: 10000000, description: Requests per second from all clients together }
+      {
+        type: integer,
+        minimum: 1,
+        maximum: 10000000,
+        description: Requests per second from all clients together,
+      }
     perConsumer:
       { type: integer, minimum: 1, maximum: 10000000, description: Requests per second from each consumer }
     consumers:
       type: object
       minProperties: 1
       maxProperties: 1000
-      propertyNames: { title: Consumer, pattern: "^[A-Za-z0-9][A-Za-z0-9._@:-]{0,99}$", expected: a consumer's name }
+      propertyNames:
+        { title: Consumer, pattern: "^[A-Za-z0-9][A-Za-z0-9._@:-]{0,99}$", expected: a consumer's name }
       additionalProperties: { type: integer, title: Requests per second, minimum: 1, maximum: 10000000 }
       description: Requests per second from these consumers, in place of perConsumer
   additionalProperties: false

@@ -55,7 +55,10 @@ interface TokensProps {
 const columns: readonly Column<TokenView>[] = [
   { heading: 'Token', kind: 'name', cell: ({ id }) => <code>{id}</code> },
   { heading: 'State', kind: 'status', cell: ({ state }) => <WordBadge word={state} /> },
-  { heading: 'Uses left', cell: ({ usesLeft, uses }) => `${usesLeft} of ${uses}` },
+  {
+    heading: 'Uses left',
+    cell: ({ usesLeft, uses, forgetAfter }) => `${usesLeft} of ${uses}${forgetAfter ? ', ephemeral' : ''}`,
+  },
   { heading: 'Expires', cell: ({ expiresAt }) => <Time at={expiresAt} /> },
   { heading: 'Created', cell: ({ createdAt }) => <Time at={createdAt} /> },
   { heading: 'By', cell: ({ createdBy }) => createdBy },

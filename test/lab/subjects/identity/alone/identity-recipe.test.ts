@@ -63,7 +63,30 @@ async function withRealm(command: string, definition: object = {}, directory: ob
       redirectUris: ['https://wiki.example/acs'],
       attributes,
     },
+    {
+      clientId: 'partner',
+      secret: 'its-secret',
+      serviceAccountsEnabled: true,
+      protocolMappers: [
+        {
+          name: 'orders',
+          protocol: 'openid-connect',
+          protocolMapper: 'oidc-audience-mapper',
+          config: { 'included.custom.audience': 'orders', 'access.token.claim': 'true' },
+        },
+      ],
+    },
   ];
+  for (const { params } of Object.values<{ params: { sites?: object[]; backends?: object } }>(
+    spec.services,
+  )) {
+    const consumers = { allow: ['partner'], tokens: { issuer: realm, audience: 'orders' } };
+    params?.sites?.push({
+      hosts: ['api.example'],
+      backend: Object.keys(params.backends ?? {})[0],
+      consumers,
+    });
+  }
   const smtpServer = { host: app.address, port: 2525, from: 'id@example.org' };
   staff.definition = {
     ...staff.definition,
@@ -152,7 +175,8 @@ t.test('the recipe protects its realms unasked', { bail: true }, async (t) => {
     '/root/applications.py',
     readFileSync(join(import.meta.dirname, '../../../../../lab/subjects/identity/applications.py')),
   );
-  await app.exec(`echo '${id.address} id.example' >> /etc/hosts
+  await id.exec(`echo '${id.address} id.example' >> /etc/hosts`);
+  await app.exec(`echo '${id.address} id.example api.example' >> /etc/hosts
     systemd-run python3 -m aiosmtpd -nl ${app.address}:2525 -c aiosmtpd.handlers.Mailbox /root/mail`);
   t.match(await withRealm(apply), /^0:/);
 });
@@ -268,6 +292,27 @@ t.test('a lost administrator is replaced', async (t) => {
   });
 });
 
+/** The load balancer's status for a new token of the client partner, and the key that has signed it. */
+async function callApi(): Promise<{ status: string; key: string }> {
+  const form = 'grant_type=client_credentials&client_id=partner&client_secret=its-secret';
+  const curl = async (...words: string[]) =>
+    (await app.exec(['curl', '-sS', '--cacert', '/root/ca.pem', ...words])).stdout;
+  const token: string = JSON.parse(
+    await curl('-d', form, `${realm}/protocol/openid-connect/token`),
+  ).access_token;
+  const bearer = `Authorization: Bearer ${token}`;
+  const status = await curl(
+    '-o',
+    '/dev/null',
+    '-w',
+    '%{http_code}',
+    '-H',
+    bearer,
+    'http://api.example/realms/staff',
+  );
+  return { status, key: token.slice(0, token.indexOf('.')) };
+}
+
 t.test('a scheduled rotation waits for SAML applications, and a command names them', async (t) => {
   // That makes it due at once. The shortest interval is an hour.
   algorithm = 'PS256';
@@ -280,11 +325,22 @@ t.test('a scheduled rotation waits for SAML applications, and a command names th
   const accepts = async (library: string) =>
     (await logIn(library, 'kim', 'first', persistent)).startsWith('{');
   t.same([await accepts('onelogin'), await accepts('pysaml2')], [true, true]);
+  const calls = [await callApi()];
+  const calling = lab.waitFor(
+    async () => calls.push(await callApi()) && calls.at(-1)?.key !== calls[0]?.key,
+    { what: 'a token with the new key', timeoutMs: 600_000, intervalMs: 200 },
+  );
   t.match(
     await said('shoal key rotate id'),
     /^0:.*need each new certificate: https:\/\/wiki\.example.*descriptor/s,
   );
   await until('the new key', async () => !(await accepts('onelogin')));
+  await calling;
+  t.same(
+    [...new Set(calls.map(({ status }) => status))],
+    ['200'],
+    `an API admits all ${calls.length} new tokens`,
+  );
   await app.exec('rm /root/metadata.xml');
   t.same([await accepts('onelogin'), await accepts('pysaml2'), await works('kim')], [true, true, true]);
 });
