@@ -45,7 +45,7 @@ export const section = (page: Page, name: string): ReturnType<Page['getByRole']>
 /** The sections of pages that the navigation shows in a second row. */
 const sectionOf: Readonly<Record<string, string>> = {
   ...{ Apply: 'Changes', Revisions: 'Changes', Git: 'Changes' },
-  ...{ 'Join tokens': 'Settings', 'API tokens': 'Settings' },
+  ...{ 'Join tokens': 'Settings', 'API tokens': 'Settings', Consumers: 'Settings' },
   ...{ Blueprints: 'Settings', Secrets: 'Settings', Certificates: 'Settings', License: 'Settings' },
 };
 
