@@ -3,7 +3,6 @@ import { cleanText } from '@shoal/common/words';
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import { call } from '../data/api/operations.js';
-import { absoluteTime } from '../data/lib/time.js';
 import { usePoll } from '../data/lib/use-poll.js';
 import { may } from '../data/state/roles.js';
 import type { PageProps } from '../data/state/session.js';
@@ -23,11 +22,21 @@ type Dialog =
   | { readonly kind: 'rotate' | 'revoke'; readonly name: string }
   | { readonly kind: 'result'; readonly change: ConsumerChange };
 
-function keyText({ keys }: ConsumerView): string {
+function keyText({ keys }: ConsumerView): JSX.Element | string {
   const [old, newest] = [keys.at(-2), keys.at(-1)];
   if (newest === undefined) return 'None: it has tokens, or was revoked';
-  const created = `From ${absoluteTime(newest.createdAt)}, by ${newest.createdBy}`;
-  return old?.expiresAt ? `${created}. The old one ends ${absoluteTime(old.expiresAt)}` : created;
+  return (
+    <>
+      <div>
+        Created <Time at={newest.createdAt} /> by {newest.createdBy}
+      </div>
+      {old?.expiresAt && (
+        <div class="muted">
+          The old one ends <Time at={old.expiresAt} />
+        </div>
+      )}
+    </>
+  );
 }
 
 const columns: readonly Column<ConsumerView>[] = [

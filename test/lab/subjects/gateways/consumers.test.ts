@@ -99,9 +99,10 @@ const usual = (perSecond: number, smallPaths: readonly string[]) =>
       .slice(1)
       .flatMap((name) => [request(name, '/reports/daily', 189 / 19), request(name, '/v1/users', 10 / 19)]),
   ]);
-const statusAt = async ({ address }: Host, key = '') =>
-  (await lab.fetch(`http://${address}/reports`, { headers: { host: 'api.example', 'x-api-key': key } }))
-    .status;
+async function statusAt({ address }: Host, key = ''): Promise<number> {
+  const curl = `curl -so /dev/null -w '%{http_code}' -H 'Host: api.example' -H 'X-Api-Key: ${key}' http://${address}/reports`;
+  return Number((await lab.host('api2').exec(curl)).stdout);
+}
 
 t.test('consumers get keys, and their requests pass', { bail: true }, async (t) => {
   await offerKrakend(lab.host('api1'));
