@@ -43,7 +43,8 @@ function specOf({
   forSmall,
   body = '{}',
 }: Changes = {}): string {
-  const extraConfig = forSmall ? `if ($http_x_forwarded_consumer = small) { return ${forSmall}; }` : '';
+  const fault = forSmall ? `if ($http_x_forwarded_consumer = small) { return ${forSmall}; }` : '';
+  const extraConfig = `${fault} location ~ ^/(reports|limited) { try_files /index.html =404; }`;
   const backends = { api: { service: 'api', port: 8000 }, gateway: { service: 'gateway', port: 8080 } };
   const services = {
     api: { blueprint: 'nginx', nodes: ['api1', 'api2'], params: { listenPort: 8000, body, extraConfig } },
