@@ -92,13 +92,11 @@ const load = (hosts: readonly Host[], requestsPerSecond: number, mix: NonNullabl
     fresh: 0.02,
     connections: 5,
   });
-/** 200 shares, one of them the small consumer's. */
+/** 401 shares, two of them the small consumer's. */
 const usual = (perSecond: number, smallPaths: readonly string[]) =>
   load(balancers, perSecond, [
-    ...smallPaths.map((path) => request('small', path, 1 / smallPaths.length)),
-    ...names
-      .slice(1)
-      .flatMap((name) => [request(name, '/reports/daily', 189 / 19), request(name, '/v1/users', 10 / 19)]),
+    ...smallPaths.map((path) => request('small', path, 2 / smallPaths.length)),
+    ...names.slice(1).flatMap((name) => [request(name, '/reports/daily', 20), request(name, '/v1/users')]),
   ]);
 async function statusAt({ address }: Host, key = ''): Promise<number> {
   const curl = `curl -so /dev/null -w '%{http_code}' -H 'Host: api.example' -H 'X-Api-Key: ${key}' http://${address}/reports`;
