@@ -32,6 +32,13 @@ t.test('a problem counts at once right after a change, and later only if new req
   t.end();
 });
 
+t.test("a small consumer's problem has a minute to be confirmed, however busy the service is", (t) => {
+  const seen = { problem: errors, isNarrow: true };
+  t.same(states([30, seen], [50, {}], [70, seen]), ['suspect', 'suspect', 'bad']);
+  t.same(states([30, seen], [94, {}], [96, {}]), ['suspect', 'suspect', 'fine']);
+  t.end();
+});
+
 t.test('errors from a time when something else was broken are never blamed on the change', (t) => {
   const [problem, cause] = [errors, 'the database is down'];
   const looks = states([1, { problem, cause, isFresh: true }], [9, { problem, isFresh: true }], [20, {}]);

@@ -30,6 +30,8 @@ export interface Finding {
   readonly switchover?: string;
   /** The problem isn't in the service's own answers, but in those of this caller. */
   readonly caller?: string;
+  /** See `InstanceSnapshot`. Only for a `suspect`. */
+  readonly isNarrow?: boolean;
 }
 
 /** One look at it. */
@@ -47,6 +49,8 @@ export interface InstanceSnapshot {
   readonly isFresh: boolean;
   /** The problem is one of `persistentFaults`, which need none either. */
   readonly isPersistent?: boolean;
+  /** The problem is that of single routes or consumers. They may have few requests, even if the service is busy. */
+  readonly isNarrow?: boolean;
 }
 
 /** The requests of other backends in the same pool. */
@@ -58,7 +62,7 @@ export interface ControlGroup {
 /** Time for a short disturbance to pass, and for the failure of something else to be noticed, ms. */
 const confirmMs: number = 5000;
 /** A suspicion that nothing confirms within this time is dropped, ms. */
-const suspicionMs = { busy: 5000, quiet: 20_000 } as const;
+const suspicionMs = { busy: 5000, quiet: 20_000, narrow: 60_000 } as const;
 /** A backend must get no requests for this long, ms: its return to the pool takes a few seconds. */
 export const starvedMs: number = 15_000;
 
@@ -108,12 +112,13 @@ export function nextFinding(finding: Finding, snapshot: InstanceSnapshot): Findi
 
 function nextState(
   finding: Finding,
-  { at, problem, cause, switchover, after, isFresh, isPersistent }: InstanceSnapshot,
+  { at, problem, cause, switchover, after, isFresh, isPersistent, isNarrow }: InstanceSnapshot,
 ): Finding {
   const { state, since, troubleAt = at } = finding;
   if (state === 'suspect' && at < since) return finding;
   if (problem === undefined) {
-    const waitMs = (after?.requests ?? 0) >= 20 ? suspicionMs.busy : suspicionMs.quiet;
+    const pace = (after?.requests ?? 0) >= 20 ? 'busy' : 'quiet';
+    const waitMs = suspicionMs[finding.isNarrow ? 'narrow' : pace];
     const isOpen = state === 'suspect' && at < since + waitMs;
     return isOpen || state === 'fine' ? finding : { state: 'fine', since, text: '' };
   }
@@ -127,5 +132,5 @@ function nextState(
     state === 'suspect' || state === 'bad' || (state === 'fine' && (isFresh || isPersistent));
   return isConfirmed
     ? { state: 'bad', since, ...described(problem) }
-    : { state: 'suspect', since: at + confirmMs, ...described(problem) };
+    : { state: 'suspect', since: at + confirmMs, ...described(problem), ...(isNarrow && { isNarrow }) };
 }

@@ -139,6 +139,10 @@ export async function inspectInstance(
       after,
       isFresh,
       isPersistent: persistent !== undefined,
+      isNarrow:
+        inTraffic !== undefined &&
+        after !== undefined &&
+        trafficProblem(before, { ...after, routes: [], consumers: [] }, rules, others) === undefined,
     });
     if (isOut) instance.finding = { ...instance.finding, persistentSince: at };
     instance.pooled = pooled && {
