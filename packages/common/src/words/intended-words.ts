@@ -7,6 +7,7 @@ const nouns: Readonly<Record<string, string>> = {
   clientCertificates: 'check of client certificates',
   passwords: 'password check',
   login: 'login',
+  consumers: 'check of consumers',
   forwardAuth: 'check by another server',
   maintenance: 'maintenance page',
 };

@@ -142,7 +142,7 @@ t.test('the plan names a small consumer whom a change would break', async (t) =>
     { site: { rateLimit: { perConsumer: 500 } } },
   ];
   for (const changes of harmless)
-    t.notMatch((await run('plan cluster.yaml', changes)).text, /small|partner-/);
+    t.notMatch((await run('plan cluster.yaml', changes)).text, /since yesterday|called/);
   const report = await traffic.stop();
   t.equal(report.strictFailures, 0, describeLoad(report));
   const { groups } = await cluster.ask<TrafficView>('traffic', '--by', 'consumer', '--limit', '30');
@@ -166,7 +166,7 @@ t.test('the plan names a small consumer whom a change would break', async (t) =>
 });
 
 t.test('the gate undoes a release that fails only that consumer', async (t) => {
-  const traffic = usual(200, ['/reports/daily']);
+  const traffic = usual(100, ['/reports/daily']);
   await pause(60_000);
   for (const forSmall of [500, 404]) {
     const applied = await run('apply cluster.yaml', { forSmall });

@@ -72,7 +72,7 @@ export class AnswerLog {
     const plain = path === undefined || miss === 'replaced' ? undefined : routeOfPath(path);
     // A form that was accepted is answered with a redirect.
     const isServed =
-      outcomeOf(status) === 'served' || (method === 'POST' && (status === 302 || status === 303));
+      outcomeOf(status) === 'served' || (method.endsWith('POST') && (status === 302 || status === 303));
     const route = plain ? this.#routes.number(routeName(method, host, plain), second, isServed) : 0;
     const request = route === 0 ? classifyAlone(logged) : this.#historyOf(route).classify(logged, second);
     const { seconds, body, isStalledUpload, hasUnknownStatus } = request;
