@@ -115,6 +115,7 @@ t.test('consumers get keys, and their requests pass', { bail: true }, async (t) 
 
 t.test('the plan names a small consumer whom a change would break', async (t) => {
   const traffic = usual(100, ['/v1/orders/17', '/limited']);
+  t.teardown(() => traffic.stop());
   const burst = load(balancers, 40, [request('small', '/limited')]);
   await pause(10_000);
   t.equal((await burst.stop()).strictFailures, 0);
@@ -167,6 +168,7 @@ t.test('the plan names a small consumer whom a change would break', async (t) =>
 
 t.test('the gate undoes a release that fails only that consumer', async (t) => {
   const traffic = usual(100, ['/reports/daily']);
+  t.teardown(() => traffic.stop());
   await pause(60_000);
   for (const forSmall of [500, 404]) {
     const applied = await run('apply cluster.yaml', { forSmall });

@@ -60,6 +60,7 @@ t.test('a person from the directory logs in', { bail: true }, async (t) => {
 
 t.test('the update fails no login, and brings the new defaults', async (t) => {
   const load = await logins(0.5);
+  t.teardown(() => load.stop());
   t.equal((await type(`shoal upgrade /opt/new/shoal*_${version}_*.deb --yes`)).code, 0);
   const { code, text } = await type('shoal blueprint update id id-ldap id-lb --yes');
   t.equal(code, 0, text.slice(-1500));
