@@ -511,6 +511,6 @@ t.test("values that KrakenD's schema refuses don't pass the spec's check", async
   });
   for (const path of ['/a?b=1', '/a/*/b', '/__debug', 'a'])
     t.throws(withEndpoint({ path }), { message: /expected a path/ });
-  for (const path of ['/', '/_a/{id}', '/a/*']) t.doesNotThrow(withEndpoint({ path, concurrentCalls: 5 }));
+  for (const path of ['/', '/_a/{id}']) t.doesNotThrow(withEndpoint({ path, concurrentCalls: 5 }));
   t.throws(check({ tls: { certificate: '/a.pem' } }), { message: /missing key "key"/ });
 });

@@ -26,7 +26,7 @@ t.test('faulty specs are told with file, line and column', async (t) => {
     ],
     [
       spec('blueprint: web\nnodes: 3'),
-      'cluster.yaml:5:12: services.web.nodes: expected "all", a list of node names, or a mapping {site: name}, found number 3',
+      'cluster.yaml:5:12: services.web.nodes: expected "all", a list of node names, or a mapping with site or labels, found number 3',
     ],
     [
       spec('blueprint: web\nnodes: {sit: x}'),
