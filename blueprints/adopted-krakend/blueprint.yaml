@@ -1,6 +1,7 @@
 # yaml-language-server: $schema=../../docs/schemas/blueprint.schema.json
 name: adopted-krakend
 version: 1.1.0
+kind: adopted
 description: KrakenD that was already running on the host, with its own configuration files (shoal host adopt)
 
 parameters:
