@@ -12,7 +12,7 @@ const textOf = (version: string, body = 'hello'): string =>
 const filesOf = (version: string, body?: string) =>
   blueprintFilesOf({ 'blueprint.yaml': textOf(version, body) }, 'upload');
 const released = await Promise.all(
-  ['1.3.0', '1.4.0', '1.5.0', '1.6.0', '1.7.0'].map(
+  ['1.3.0', '1.4.0', '1.8.0', '1.8.1', '1.9.0'].map(
     async (version) => `krakend@${version} ${blueprintHash(await parseBlueprint(filesOf(version)))}\n`,
   ),
 );
@@ -52,17 +52,17 @@ async function release(t: Test, directory: string, version: string, isReleased =
   };
 }
 
-/** A cluster on 1.7.0. Revision 1 pinned `old` to 1.4.0, and revision 2 added `kept` with 1.5.0. */
+/** A cluster on 1.9.0. Revision 1 pinned `old` to 1.4.0, and revision 2 added `kept` with 1.8.0. */
 async function upgraded(t: Test) {
   const directory = fixture(t);
   // Its fault wasn't known then.
   const first = await release(t, directory, '1.4.0', false);
   await first.apply({ old: '1.4.0' });
   await first.controller.stop();
-  const second = await release(t, directory, '1.5.0');
+  const second = await release(t, directory, '1.8.0');
   await second.apply({ old: '1.4.0', kept: '' });
   await second.controller.stop();
-  const cluster = await release(t, directory, '1.7.0');
+  const cluster = await release(t, directory, '1.9.0');
   await agents(t, cluster.controller, ['n1']);
   return { ...cluster, directory };
 }
@@ -71,27 +71,27 @@ const { signal } = new AbortController();
 
 t.test('pinned and kept versions are found in the store', async (t) => {
   const c = await upgraded(t);
-  t.same(await c.listed(), ['1.4.0 built-in old', '1.5.0 built-in kept', '1.7.0 built-in']);
+  t.same(await c.listed(), ['1.4.0 built-in old', '1.8.0 built-in kept', '1.9.0 built-in']);
   t.match(await c.library.get('krakend@1.4.0'), {
     place: '',
     newest: false,
     blueprint: { version: '1.4.0' },
   });
-  t.same(await c.apply(running, 'two'), ['1.4.0', '1.5.0']);
-  t.same(await c.apply({ ...running, fresh: '', same: '1.5.0' }), ['1.4.0', '1.5.0', '1.7.0', '1.5.0']);
+  t.same(await c.apply(running, 'two'), ['1.4.0', '1.8.0']);
+  t.same(await c.apply({ ...running, fresh: '', same: '1.8.0' }), ['1.4.0', '1.8.0', '1.9.0', '1.8.0']);
 });
 
 t.test('a service returns to a version that no service uses any more', async (t) => {
   const c = await upgraded(t);
-  t.same(await c.done(c.blueprintUpdater.update({}, admin, signal)), ['1.4.0', '1.7.0']);
-  t.same(await c.apply({ ...running, kept: '1.5.0' }), ['1.4.0', '1.5.0']);
+  t.same(await c.done(c.blueprintUpdater.update({}, admin, signal)), ['1.4.0', '1.9.0']);
+  t.same(await c.apply({ ...running, kept: '1.8.0' }), ['1.4.0', '1.8.0']);
 });
 
 t.test('a version that the cluster never had is refused, with what to write', async (t) => {
   const c = await upgraded(t);
-  await t.rejects(c.apply({ ...running, fresh: '1.6.0' }), {
+  await t.rejects(c.apply({ ...running, fresh: '1.8.1' }), {
     message:
-      /^cluster.yaml:5:23: blueprint "krakend" has no version 1.6.0 here; available: 1.4.0, 1.5.0, 1.7.0. Remove "@1.6.0", and write only "blueprint: krakend"$/,
+      /^cluster.yaml:5:23: blueprint "krakend" has no version 1.8.1 here; available: 1.4.0, 1.8.0, 1.9.0. Remove "@1.8.1", and write only "blueprint: krakend"$/,
   });
 });
 
@@ -101,30 +101,30 @@ t.test("a faulty version can't be newly pinned, but a restore and an undo bring 
     /krakend@1.4.0 can't be pinned, because it puts security at risk: clients can choose their address.* Write "blueprint: krakend"$/;
   await t.rejects(c.apply({ ...running, fresh: '1.4.0' }), { message, reason: 'spec-invalid' });
   await t.rejects(c.apply({ ...running, kept: '1.4.0' }), { message });
-  t.same(await c.apply({ ...running, old: '' }), ['1.7.0', '1.5.0']);
+  t.same(await c.apply({ ...running, old: '' }), ['1.9.0', '1.8.0']);
   await t.rejects(c.apply(running), { message });
-  t.same(await c.done(c.specChanges.restore({ revision: 2 }, admin)), ['1.4.0', '1.5.0']);
-  t.same(await c.apply(running, 'two'), ['1.4.0', '1.5.0']);
+  t.same(await c.done(c.specChanges.restore({ revision: 2 }, admin)), ['1.4.0', '1.8.0']);
+  t.same(await c.apply(running, 'two'), ['1.4.0', '1.8.0']);
   await c.apply({ ...running, old: '' }, 'two');
-  t.same(await c.done(c.serviceReleases.restore({ service: 'old' }, admin)), ['1.4.0', '1.5.0']);
+  t.same(await c.done(c.serviceReleases.restore({ service: 'old' }, admin)), ['1.4.0', '1.8.0']);
 });
 
 t.test("an upload can't change a version that the cluster had, and is its owner's otherwise", async (t) => {
   const c = await upgraded(t);
   await t.rejects(
-    c.library.add(filesOf('1.5.0', 'mine'), admin),
-    /krakend@1.5.0 already exists \(built-in\)/,
+    c.library.add(filesOf('1.8.0', 'mine'), admin),
+    /krakend@1.8.0 already exists \(built-in\)/,
   );
-  t.match(await c.library.add(filesOf('1.5.0'), admin), { added: false });
+  t.match(await c.library.add(filesOf('1.8.0'), admin), { added: false });
   await c.library.add(filesOf('1.3.0', 'mine'), admin);
   t.same(
     await c.apply({ ...running, own: '1.3.0' }),
-    ['1.4.0', '1.5.0', '1.3.0'],
+    ['1.4.0', '1.8.0', '1.3.0'],
     "the faults aren't its own",
   );
   await c.apply(running);
   await c.library.remove('krakend@1.3.0');
   await c.controller.stop();
-  const restarted = await release(t, c.directory, '1.7.0');
+  const restarted = await release(t, c.directory, '1.9.0');
   t.notMatch((await restarted.listed()).join(), '1.3.0', "once removed, it doesn't return as a built-in one");
 });
