@@ -41,7 +41,7 @@ t.test('with ownUnit, nginx shares its host with nginx-lb', slow, async (t) => {
 t.test('the dry run names the missing package and its source', slow, async (t) => {
   const file = await initRecipe(cluster, 'api-gateway', 'api', ...users);
   const { stdout } = await cluster.shoal(['plan', file, '--on-nodes'], patiently);
-  t.match(stdout, /refused: package "krakend" 2 or later isn't in .*repo\.krakend\.io.*shoal package add/);
+  t.match(stdout, /refused: package "krakend" 2.13 or later isn't in .*repo\.krakend\.io.*shoal package add/);
   t.match(await cluster.shoal(['apply', file], patiently), { code: 7 });
   t.same(await certificates(), ['api']);
 });

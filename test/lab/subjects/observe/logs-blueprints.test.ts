@@ -58,7 +58,7 @@ services:
     nodes: [gateway]
     params:
       hosts: ["http://127.0.0.1"]
-      endpoints: [{ path: /, backends: [{ urlPattern: / }] }]
+      endpoints: [{ path: /, outputEncoding: no-op, backends: [{ urlPattern: / }] }]
   ldap:
     blueprint: openldap
     nodes: [store]

@@ -62,7 +62,7 @@ export async function testBlueprints(
 
   const node = groups[0]?.nodes[0] ?? 'gateway';
   for (const [name, reason] of Object.entries({
-    krakend: /"krakend" 2 or later isn't in this host's apt sources/,
+    krakend: /"krakend" 2.13 or later isn't in this host's apt sources/,
     ...kind.refused,
   })) {
     const params = name === 'krakend' ? krakend : cases(1)[name]?.params;
