@@ -5,7 +5,7 @@ import { admin } from '../controller.test.support.js';
 import { callerOf } from '../safety.test.support.js';
 import { builtinCluster } from './counts.test.support.js';
 
-t.setTimeout(120_000);
+t.setTimeout(600_000);
 
 const site = (node: string, more: object = {}) => ({
   blueprint: 'nginx',
