@@ -15,7 +15,7 @@ from judge import Refused, digest
 NAME = "shoal:directory"
 PROVIDER = "org.keycloak.storage.UserStorageProvider"
 MAPPER = "org.keycloak.storage.ldap.mappers.LDAPStorageMapper"
-# The realm's attribute with digests of the parameter `directory` and of the URLs, and the names in its `settings`.
+# The realm's attribute with digests of the parameter `directory` and the URLs, and the names in `settings`.
 RECORD = "shoal.directory"
 LOGIN = ("connectionUrl", "connectionTimeout", "useTruststoreSpi", "authType", "bindDn", "bindCredential")
 
@@ -48,7 +48,7 @@ def put(admin: Admin, realm: str, component: Settings, settings: Settings) -> st
 
 
 def apply(admin: Admin, realm: str, directory: Settings | None, urls: str, is_changed: bool) -> None:
-    """`is_changed`: since this node last did this. Otherwise it only repairs what its own revision has set."""
+    """`is_changed`: since this node last did this. Otherwise it only repairs what its revision has set."""
     live = admin.call("GET", f"/{realm}")
     record = json.loads(live.get("attributes", {}).get(RECORD, "{}"))
     if not is_changed and record.get("digest") != digest(directory):
@@ -68,7 +68,10 @@ def apply(admin: Admin, realm: str, directory: Settings | None, urls: str, is_ch
         parent = put_provider(admin, realm, component, settings)
         put_mappers(admin, realm, parent, directory_settings.mappers(directory, settings))
         put_claims(admin, realm, directory.get("claims", {}))
-        record = {"settings": sorted(directory.get("settings", {})), "urls": digest(settings["connectionUrl"])}
+        record = {
+            "settings": sorted(directory.get("settings", {})),
+            "urls": digest(settings["connectionUrl"]),
+        }
     else:
         # Deleting the provider would delete what its users set up.
         if "id" in component:
@@ -85,8 +88,10 @@ def admits_strangers(admin: Admin, live: dict[str, Any]) -> bool:
     return live["registrationAllowed"] or any(one["enabled"] for one in brokers)
 
 
-def is_login_intact(admin: Admin, realm: str, component: Settings, settings: Settings, record: Settings) -> bool:
-    """Whether nobody has edited how the provider reaches its directory. While that is down, nobody can tell."""
+def is_login_intact(
+    admin: Admin, realm: str, component: Settings, settings: Settings, record: Settings
+) -> bool:
+    """Whether nobody has edited how the provider reaches its directory. True while that is down."""
     stored = {key: "".join(component["config"].get(key, [])) for key in LOGIN}
     if digest(stored["connectionUrl"]) != record.get("urls") or stored["bindDn"] != settings["bindDn"]:
         return False

@@ -1,4 +1,4 @@
-"""Disables the identity providers that Shoal has created while the spec doesn't have them. Linked accounts stay."""
+"""Disables identity providers that Shoal has created while the spec lacks them. Linked accounts stay."""
 
 from typing import Any
 from urllib.parse import quote
