@@ -111,6 +111,8 @@ t.test('a user who is disabled gets no more tokens', async (t) => {
 t.test('groups with one name get a warning, until groupsBase keeps them apart', async (t) => {
   const namesakes = /the groups cn=admins,ou=canteen,\S+ and cn=admins,ou=payroll,\S+ have the same name/;
   await set('guessed', 'userPassword', password);
+  // Keycloak locks a user for a minute after guesses in quick succession.
+  await until('its lockout to end', async () => (await logIn('guessed')).access_token !== undefined);
   const groups = () =>
     Promise.all(['stays', 'guessed'].map(async (uid) => claimsOf(await logIn(uid)).groups));
   t.same(await groups(), [['/admins'], ['/admins']], 'claims stay as they were');
