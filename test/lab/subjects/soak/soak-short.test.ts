@@ -7,7 +7,6 @@ import { Soak } from './soak.js';
 
 // Ten minutes of the soak test, which README.md in this folder describes.
 
-t.setTimeout(1_800_000);
 const schedule = readFileSync(
   join(import.meta.dirname, '../../../../lab/subjects/soak/ci-schedule.txt'),
   'utf8',

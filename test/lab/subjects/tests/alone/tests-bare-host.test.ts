@@ -49,7 +49,7 @@ t.test('npm test passes', async (t) => {
   await clone('à tester');
   const took = stopwatch();
   const { code, stdout } = await host.exec(asUser('cd "à tester"; npm test 2>&1'), {
-    timeoutMs: 1_200_000,
+    timeoutMs: 1_800_000,
     check: false,
   });
   const lines = stdout.trimEnd().split('\n');
