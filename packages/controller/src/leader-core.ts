@@ -1,5 +1,4 @@
 import {
-  builtinBlueprintsDir,
   type ClockReading,
   ignoreDiskFull,
   SerialQueue,
@@ -8,32 +7,9 @@ import {
   type TrustedLicenseKeys,
 } from '@shoal/common';
 import type { Store } from './base/store/store.js';
-import { AdminLockouts, type AdminLockoutsDeps } from './changes/admin-lockouts.js';
-import { usedBlueprints } from './changes/blueprint-changes.js';
-import { Commits } from './changes/commits.js';
-import { Creations } from './changes/creations.js';
-import { ServiceEdits } from './changes/edits/service-edits.js';
-import { ImageArchives } from './changes/images/archives.js';
-import { ImagePins } from './changes/images/image-pins.js';
-import { LossDetector } from './changes/loss-detector.js';
 import { NodeChanges } from './changes/node-changes.js';
-import { AbsenceTracker } from './changes/placement/absence-tracker.js';
-import { Placer } from './changes/placement/placer.js';
-import { ReleaseHistory } from './changes/releases/release-history.js';
-import { Replacements } from './changes/renames/replacements.js';
-import { createDisclose } from './changes/scopes/disclose.js';
-import { Scopes } from './changes/scopes/scopes.js';
-import { SpecChanges } from './changes/spec-changes.js';
-import { SpecChecker } from './changes/spec-checker.js';
-import { SpecPlanner } from './changes/spec-planner.js';
-import { SpecResolver } from './changes/spec-resolver.js';
-import { UploadCatalog } from './changes/uploads/catalog.js';
-import { Releases } from './changes/uploads/releases.js';
-import type { UploadReplicas } from './changes/uploads/replicas.js';
-import { WayBack } from './changes/way-back/way-back.js';
 import { CertificateDelivery } from './fleet/certificate-delivery/certificate-delivery.js';
 import { ClusterFirewall } from './fleet/firewall/cluster-firewall.js';
-import { PortChanges } from './fleet/firewall/port-changes.js';
 import { GossipKeys } from './fleet/gossip-keys/gossip-keys.js';
 import { openClusterLicense } from './fleet/license/cluster-license.js';
 import type { GrowthGate } from './fleet/license/growth-gate.js';
@@ -53,40 +29,32 @@ import { migrations } from './fleet/tasks/rollout-tasks.js';
 import { TaskReports } from './fleet/tasks/task-reports.js';
 import { TaskRuns } from './fleet/tasks/task-runs.js';
 import { Trials } from './fleet/tasks/trials.js';
+import { type ChangeDeps, type ChangeModules, createChanges } from './leader-changes.js';
 import { createEnrollment } from './leader-enrollment.js';
-import type { GossipDeps, LeaderGossip } from './leader-gossip.js';
 import { Watcher } from './observe/watch/watcher.js';
 import type { Enrollment } from './people/enroll/enrollment.js';
 import { NodeMoves } from './people/enroll/node-moves.js';
 import { Readmissions } from './people/enroll/readmissions.js';
 import { Tokens } from './people/enroll/tokens.js';
-import { createAuditLog } from './records/audit/audit.js';
-import { BlueprintLibrary } from './records/blueprints/blueprint-library.js';
 import { CertificateStore } from './records/certificates/certificate-store.js';
 import { ClusterDefaults } from './records/cluster/cluster-defaults.js';
 import { asWritten, Manifests } from './records/manifests/manifests.js';
 import { Revisions } from './records/manifests/revisions.js';
 import { KeySetStore } from './records/signing-keys/key-set-store.js';
-import type { Disclose } from './records/vault/disclosure.js';
-import { SecretHistory } from './records/vault/secret-history.js';
-import { type SecretsInUse, Vault } from './records/vault/vault.js';
+import { Vault } from './records/vault/vault.js';
 import { Maintenance } from './upkeep/maintenance/maintenance.js';
 
-export interface CoreDeps extends GossipDeps, LeaderGossip {
+export interface CoreDeps extends ChangeDeps {
   /** Keys of trusted vendors. */
   readonly trustedLicenseKeys: TrustedLicenseKeys;
   /** Reads the host's clocks. */
   readonly readClock: () => ClockReading;
   /** See `GossipKeys`. */
   readonly gossipKeySettleMs?: number | undefined;
-  /** Where root adds packages and images. Default: the installation's. */
-  readonly repository?: string | undefined;
-  readonly uploadReplicas: UploadReplicas;
-  readonly logs: AdminLockoutsDeps['logs'];
 }
 
 /** Nodes, revisions and rollouts. They need each other, so they are wired by hand. */
-export interface CoreModules {
+export interface CoreModules extends ChangeModules {
   readonly defaults: ClusterDefaults;
   readonly events: EventBus;
   readonly revisions: Revisions;
@@ -115,26 +83,11 @@ export interface CoreModules {
   readonly firewall: ClusterFirewall;
   readonly watcher: Watcher;
   readonly maintenance: Maintenance;
-  readonly absences: AbsenceTracker;
-  readonly placer: Placer;
-  readonly resolver: SpecResolver;
-  readonly wayBack: WayBack;
-  readonly checker: SpecChecker;
-  readonly planner: SpecPlanner;
-  readonly specChanges: SpecChanges;
-  readonly serviceEdits: ServiceEdits;
   readonly nodeChanges: NodeChanges;
-  readonly library: BlueprintLibrary;
   readonly vault: Vault;
-  readonly secretsInUse: () => Promise<SecretsInUse>;
   readonly certificateStore: CertificateStore;
   readonly keySetStore: KeySetStore;
   readonly certificateDelivery: CertificateDelivery;
-  readonly secretHistory: SecretHistory;
-  readonly scopes: Scopes;
-  readonly disclose: Disclose;
-  readonly archives: ImageArchives;
-  readonly uploadCatalog: UploadCatalog;
 }
 
 /** Reads the state from the store and continues from there. */
@@ -244,7 +197,7 @@ export async function openCore(deps: CoreDeps, stops: ShutdownStack): Promise<Co
     strictness,
     brokenCallers: apply.brokenCallers,
     restoresApplications: apply.restoreApplications,
-    restore: (undo) => specChanges.undo(undo),
+    restore: (undo) => changes.specChanges.undo(undo),
     wake: () => driver.wake(),
     logger,
     now,
@@ -281,9 +234,12 @@ export async function openCore(deps: CoreDeps, stops: ShutdownStack): Promise<Co
   });
   const driver = new RolloutDriver({
     migrated: migrations(manifests, taskRuns),
-    takeBack: (change) => specChanges.takeBack(change),
+    takeBack: (change) => changes.specChanges.takeBack(change),
     recheck: async (revision) =>
-      checker.checkStored(asWritten(await manifests.content(revision)), await revisions.record(revision)),
+      changes.checker.checkStored(
+        asWritten(await manifests.content(revision)),
+        await revisions.record(revision),
+      ),
     watcher,
     holds,
     rollouts,
@@ -297,134 +253,29 @@ export async function openCore(deps: CoreDeps, stops: ShutdownStack): Promise<Co
   });
   // Rollouts may be waiting for a node of a run.
   maintenance.onEvent(() => driver.wake());
-  const scopes = new Scopes({ manifests, nodes, targets, rollouts, vault, certificateStore });
-  const library = new BlueprintLibrary({
-    store,
-    builtin: builtinBlueprintsDir(),
-    directories: config.blueprints,
-    used: () => usedBlueprints(rollouts.versions.latest, manifests),
-    checkScope: (name, actor) => scopes.checkBlueprint(name, actor),
-    queue,
-    now,
-  });
   const firewall = new ClusterFirewall({ store, nodes, targets, manifests, rollouts, logger });
-  const portChanges = new PortChanges({ firewall, nodes });
-  const losses = new LossDetector({
-    adminLockouts: new AdminLockouts({ logs: deps.logs, nodes, now }),
-    portChanges,
-    rollouts,
+  const changes: ChangeModules = createChanges(deps, {
     revisions,
     manifests,
-    nodes,
-    unconfirmed: apply.unconfirmed,
-  });
-  const secretsInUse = (): Promise<SecretsInUse> => {
-    const inUse = [rollouts.versions.wanted, ...rollouts.versions.goodRevisions].filter(
-      (revision) => revision > 0,
-    );
-    return Promise.all(inUse.map(async (revision) => (await manifests.content(revision)).secrets));
-  };
-  const creations = new Creations({ vault, secretsInUse, certificateStore, library, scopes, logger });
-  const absences = new AbsenceTracker({ nodes, membership, monotonic: () => performance.now() });
-  const placer = new Placer({ nodes, drains, absences, rollouts, manifests });
-  const disclose = createDisclose({ vault, scopes, audit: createAuditLog(store), now });
-  const archives = new ImageArchives(deps.repository);
-  const imagePins = new ImagePins({ archives, ...config.images, proxy: config.proxy });
-  const history = new ReleaseHistory({ store, rollouts, manifests });
-  const secretHistory = new SecretHistory(revisions);
-  const serviceEdits = new ServiceEdits({ store, revisions, manifests, rollouts, nodes });
-  const wayBack = new WayBack({
-    serviceEdits,
-    history,
-    taskRuns,
-    rollouts,
-    revisions,
-    manifests,
-    vault,
-    secretHistory,
-  });
-  const resolver = new SpecResolver({ wayBack, placer, imagePins, nodes, rollouts, manifests, disclose });
-  const uploadCatalog = new UploadCatalog({
-    store,
-    revisions,
-    manifests,
-    rollouts,
-    nodes,
     targets,
-    resolver,
-  });
-  const releases = new Releases({ ...deps, uploadCatalog, manifests, rollouts });
-  const checker = new SpecChecker({
-    replacements: new Replacements({ nodes, drains, manifests, history }),
-    clusterName: cluster.name,
-    manifests,
-    revisions,
+    drains,
     nodes,
     rollouts,
+    queue,
     vault,
     certificateStore,
-    now,
+    keySetStore,
+    certificateDelivery,
     license,
     growth,
-    releases,
-    blueprints: () => library.current(),
-    releasedHashes: () => library.releasedHashes(),
-    isKept: (blueprint) => apply.keepBlueprints && library.isBuiltin(blueprint),
-  });
-  const planner = new SpecPlanner({
-    portChanges,
-    serviceEdits,
-    releases,
     taskRuns,
     watcher,
-    resolver,
-    certificateDelivery,
-    losses,
-    wayBack,
-    checker,
-    revisions,
-    manifests,
-    targets,
-    nodes,
-    rollouts,
-    creations,
-    scopes,
-    vault,
-    library,
-    drains,
-  });
-  const commits = new Commits({
-    resolver,
-    creations,
-    losses,
-    wayBack,
-    scopes,
-    revisions,
-    manifests,
-    rollouts,
-    keySetStore,
-    nodes,
-    logger,
-    now,
-  });
-  const specChanges = new SpecChanges({
-    serviceEdits,
-    releases,
-    checker,
-    resolver,
-    commits,
-    creations,
-    scopes,
-    revisions,
-    manifests,
-    rollouts,
-    vault,
-    library,
-    queue,
+    firewall,
+    defaults,
   });
   const nodeChanges = new NodeChanges({
     nodes,
-    absences,
+    absences: changes.absences,
     logger,
     drains,
     gossipKeys,
@@ -452,6 +303,7 @@ export async function openCore(deps: CoreDeps, stops: ShutdownStack): Promise<Co
   gossipKeys.start();
   await tokens.prune().catch(ignoreDiskFull);
   return {
+    ...changes,
     defaults,
     events,
     revisions,
@@ -479,25 +331,10 @@ export async function openCore(deps: CoreDeps, stops: ShutdownStack): Promise<Co
     firewall,
     watcher,
     maintenance,
-    absences,
-    placer,
-    resolver,
-    wayBack,
-    checker,
-    planner,
-    specChanges,
-    serviceEdits,
     nodeChanges,
-    library,
     vault,
-    secretsInUse,
     certificateStore,
     keySetStore,
     certificateDelivery,
-    secretHistory,
-    scopes,
-    disclose,
-    archives,
-    uploadCatalog,
   };
 }

@@ -46,7 +46,7 @@ import { needsDowntime, versionWarnings, withDowntime } from './identity/keycloa
 import { realmWarnings } from './identity/realm-removals.js';
 import type { LossDetector } from './loss-detector.js';
 import type { Scopes } from './scopes/scopes.js';
-import type { SpecText } from './spec-checker.js';
+import type { SpecText } from './spec-reader.js';
 import type { Reach, ResolvedPlacement, SpecResolver } from './spec-resolver.js';
 import { type RevisionWithSpec, summarizeRevision } from './summarize-revision.js';
 import type { WayBack, WayBackRequest } from './way-back/way-back.js';

@@ -1,6 +1,5 @@
 import {
   addedPlainSecrets,
-  type BlueprintSet,
   backendPortWarnings,
   budgetFor,
   callsAmong,
@@ -16,16 +15,11 @@ import {
   completeSpec,
   type EditedSpec,
   ephemeralProblems,
-  expandedSize,
   featuresOf,
   formatProblem,
-  getOrAdd,
   type HiddenNames,
-  internServices,
-  isMapping,
   labelWarnings,
   localDataProblems,
-  memoizeByIdentity,
   type NodePlace,
   type NodeWithAddress,
   namedNodes,
@@ -45,10 +39,7 @@ import {
   sha256,
   sharedCertificateWarnings,
   siteLossWarnings,
-  specValidator,
   swallowedKeyWarnings,
-  validate,
-  withInheritedDefaults,
   type YamlDocument,
 } from '@shoal/common';
 import { lacksFirewall } from '../fleet/firewall/host-ability.js';
@@ -57,95 +48,51 @@ import type { GrowthGate } from '../fleet/license/growth-gate.js';
 import type { LicenseKeeper } from '../fleet/license/license-keeper.js';
 import type { Nodes } from '../fleet/nodes/nodes.js';
 import { entryOf } from '../fleet/nodes/service-targets.js';
-import type { Rollouts } from '../fleet/rollout/rollouts.js';
 import { faultNotices } from '../records/blueprints/known-faults.js';
 import type { CertificateStore } from '../records/certificates/certificate-store.js';
-import { asWritten, type Manifests, type RevisionContent } from '../records/manifests/manifests.js';
+import { asWritten, type RevisionContent } from '../records/manifests/manifests.js';
 import { namedAsIn } from '../records/manifests/renamed-content.js';
 import type { Revisions } from '../records/manifests/revisions.js';
 import type { Vault } from '../records/vault/vault.js';
-import { type OpenedAttachments, withAttached } from './attachments.js';
+import type { OpenedAttachments } from './attachments.js';
 import type { SpecWithBlueprints } from './blueprint-changes.js';
-import { type BlueprintChoice, chooseBlueprints } from './choose-blueprints.js';
 import { checkMovedDatabases } from './databases/moved-databases.js';
-import { forceEdits } from './edits/restore-services.js';
-import type { EditRequest, MergedEdit } from './edits/service-edits.js';
 import { faultyPins } from './faulty-pins.js';
 import { pendingUpdates } from './pending-updates.js';
 import { portChanges } from './port-changes.js';
 import type { Replacements } from './renames/replacements.js';
-import { noContent } from './scopes/spec-effect.js';
-import type { ReleaseRequest, Releases } from './uploads/releases.js';
-
-/** Longest spec, in bytes: a revision is stored as one value. */
-const longestSpec = 900_000;
+import {
+  type CheckedSpec,
+  type CheckRequest,
+  SpecReader,
+  type SpecReaderDeps,
+  type SpecText,
+} from './spec-reader.js';
 
 /** How many revisions back a text still counts as a rollback. */
 const mostRevisions = 200;
 
-/** @throws ShoalError `spec-too-large` */
-export function checkSpecSize(text: string, file: string): void {
-  if (Buffer.byteLength(text) > longestSpec)
-    throw new ShoalError('spec-too-large', `${file}: a spec can have at most ${longestSpec} bytes`);
-}
-
-/** By the limit of their size. A change is checked for its plan and again for its commit, and the next change starts from it. */
-const validSpecs = memoizeByIdentity((_value: object) => new Map<number, Spec>());
-
-/** The same object for documents with the same value. @throws ShoalError `invalid_input` */
-function validSpec(document: YamlDocument, limit: number): Spec {
-  const known = isMapping(document.value) ? validSpecs(document.value) : new Map<number, Spec>();
-  return getOrAdd(known, limit, () => {
-    const budget = budgetFor(document, limit);
-    return internServices(completeSpec(validate(document, specValidator), document, budget));
-  });
-}
-
-/** The YAML of a spec, and the name of its file for messages. */
-export interface SpecText {
-  readonly spec: string;
-  readonly file: string;
-  /** The parsed text. Default: it is parsed when needed. */
-  readonly document?: YamlDocument;
-}
-
-type CheckRequest = ReleaseRequest & Pick<MergedEdit, 'edits'> & Pick<EditRequest, 'updates'>;
-
-/** A spec without problems. */
-export interface CheckedSpec {
-  readonly spec: Spec;
-  readonly blueprints: BlueprintSet;
-  readonly warnings: readonly string[];
-  /** The text to store: the author's, with the uploads of its services. */
-  readonly text: string;
-  readonly document: YamlDocument;
-}
-
-export interface SpecCheckerDeps {
+export interface SpecCheckerDeps extends SpecReaderDeps {
   readonly clusterName: string;
-  readonly manifests: Pick<Manifests, 'content'>;
   readonly revisions: Pick<Revisions, 'list'>;
   readonly nodes: Pick<Nodes, 'has' | 'places' | 'addressedPlaces' | 'certificates' | 'facts'>;
-  readonly rollouts: Pick<Rollouts, 'versions'>;
   readonly vault: Pick<Vault, 'names'>;
   readonly certificateStore: Pick<CertificateStore, 'list' | 'get'>;
-  readonly releases: Pick<Releases, 'complete'>;
   readonly replacements: Pick<Replacements, 'check'>;
   readonly now: () => number;
   readonly license: Pick<LicenseKeeper, 'name' | 'effective'>;
   readonly growth: Pick<GrowthGate, 'limits' | 'fleet'>;
-  /** The blueprints that specs can use now. */
-  readonly blueprints: () => Promise<BlueprintSet>;
-  readonly isKept: BlueprintChoice['isKept'];
   readonly releasedHashes: () => Promise<ReadonlySet<string>>;
 }
 
 /** Checks specs against the cluster: its blueprints, nodes, secrets, certificates and license. */
 export class SpecChecker {
   readonly #deps: SpecCheckerDeps;
+  readonly #reader: SpecReader;
 
   constructor(deps: SpecCheckerDeps) {
     this.#deps = deps;
+    this.#reader = new SpecReader(deps);
   }
 
   /** The name that specs must have in `cluster`. */
@@ -163,8 +110,7 @@ export class SpecChecker {
     attached?: OpenedAttachments,
   ): Promise<CheckedSpec> {
     const { clusterName, nodes } = this.#deps;
-    checkSpecSize(text, file);
-    const { spec, blueprints, document, ...completed } = await this.#parse(
+    const { spec, blueprints, document, ...completed } = await this.#reader.read(
       { spec: text, file },
       request,
       attached,
@@ -174,7 +120,7 @@ export class SpecChecker {
       const problem = { message, path: '/cluster', position: document.positionOf(['cluster']) };
       throw new ShoalError('spec-other-cluster', formatProblem(problem), { problems: [problem] });
     }
-    const unrenamed = await this.#running();
+    const unrenamed = await this.#reader.running();
     const running = unrenamed.map((content) => namedAsIn(content, spec));
     checkNewJson(
       spec,
@@ -291,45 +237,6 @@ export class SpecChecker {
     });
   }
 
-  async #parse(
-    { spec: text, file }: SpecText,
-    request: CheckRequest,
-    attached?: OpenedAttachments,
-  ): Promise<CheckedSpec> {
-    const limit = await this.#expansionLimit();
-    const specOf = (document: YamlDocument): Spec => validSpec(document, limit);
-    const sent = await parseSpecYaml(text, file);
-    const withEdits = async (
-      document: YamlDocument,
-      edits: MergedEdit['edits'] = [],
-    ): Promise<YamlDocument> =>
-      edits.length === 0 ? document : { ...document, ...(await forceEdits(document.text, file, edits)) };
-    const selected = await withEdits(sent, request.edits);
-    const written = specOf(selected);
-    const { subset, updates = [] } = request;
-    const base = namedAsIn(subset?.base ?? (await this.#wanted()), written);
-    const { blueprints, edits } = chooseBlueprints(withInheritedDefaults(selected.value as Spec).services, {
-      base,
-      newest: withAttached(await this.#deps.blueprints(), attached),
-      ...{ subset, isScoped: request.scope !== undefined, updates, isKept: this.#deps.isKept },
-    });
-    const edited = await withEdits(selected, edits);
-    const spec = edited === selected ? written : specOf(edited);
-    const { document, warnings } = await this.#deps.releases.complete(
-      { document: edited, spec, blueprints },
-      request,
-    );
-    if (document === sent) return { spec, blueprints, warnings, document, text };
-    checkSpecSize(document.text, file);
-    return { spec: specOf(document), blueprints, warnings, document, text: document.text };
-  }
-
-  /** A spec that version 0.3 accepted without this limit can still be changed. */
-  async #expansionLimit(): Promise<number> {
-    const sizes = (await this.#running()).map((content) => expandedSize(asWritten(content).spec));
-    return longestSpec * Math.ceil(Math.max(1, ...sizes) / longestSpec);
-  }
-
   /**
    * For forms: the problems of a spec, or else the ports that differ from the revision `base`. Unlike `check`, it
    * continues after the first kind of problem.
@@ -365,7 +272,7 @@ export class SpecChecker {
     const { nodes } = this.#deps;
     const document = await parseSpecYaml(text, file);
     const blueprints = await this.#deps.blueprints();
-    const context = this.#context(await this.#running(), hidden, attached);
+    const context = this.#context(await this.#reader.running(), hidden, attached);
     const checks = [
       (spec: Spec) => checkSpec(spec, blueprints, context, document),
       (spec: Spec) => runBlueprintChecks(spec, blueprints, nodes.places(), document),
@@ -374,7 +281,7 @@ export class SpecChecker {
     const problems = [...first];
     for (const check of checks) {
       try {
-        const budget = budgetFor(document, await this.#expansionLimit());
+        const budget = budgetFor(document, await this.#reader.expansionLimit());
         await check(completeSpec(document.value as Spec, document, budget));
       } catch (thrown) {
         // A wrong value can make a check fail in other ways, or keep a blueprint's checks from being rendered.
@@ -400,7 +307,7 @@ export class SpecChecker {
     { isMixed = false, isRequested = false }: { isMixed?: boolean; isRequested?: boolean } = {},
   ): Promise<void> {
     const document = await parseSpecYaml(text, file);
-    const context = { ...this.#context(await this.#running(), hidden), isStored: true };
+    const context = { ...this.#context(await this.#reader.running(), hidden), isStored: true };
     checkSpec(content.spec, content.blueprints, context, document);
     await runBlueprintChecks(content.spec, content.blueprints, this.#deps.nodes.places(), document);
     await this.#checkImmutable(content, document);
@@ -427,17 +334,6 @@ export class SpecChecker {
     const hasCertificates = uses.every(({ name }) => certificateStore.get(name) !== undefined);
     if (hasCertificates && [...namedNodes(spec)].every((name) => nodes.has(name))) return;
     checkSpec(spec, blueprints, this.#context([{ spec, blueprints }], hidden, attached), document);
-  }
-
-  async #wanted(): Promise<RevisionContent> {
-    const { manifests, rollouts } = this.#deps;
-    return rollouts.versions.wanted === 0 ? noContent : manifests.content(rollouts.versions.wanted);
-  }
-
-  /** The good versions, and the wanted ones. */
-  async #running(): Promise<RevisionContent[]> {
-    const { goodContent, wanted } = this.#deps.rollouts.versions;
-    return wanted === 0 ? [] : [...new Set([goodContent ?? [], await this.#wanted()].flat())];
   }
 
   async #checkImmutable(

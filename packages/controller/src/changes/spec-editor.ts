@@ -22,7 +22,8 @@ import { mergeEdit } from './edits/merge-edit.js';
 import { renamedText } from './edits/renamed-text.js';
 import type { Scopes } from './scopes/scopes.js';
 import { noContent } from './scopes/spec-effect.js';
-import { checkSpecSize, type SpecChecker } from './spec-checker.js';
+import type { SpecChecker } from './spec-checker.js';
+import { checkSpecSize } from './spec-reader.js';
 
 /**
  * Edits the text of the revision that runs or is being rolled out. It stores nothing.

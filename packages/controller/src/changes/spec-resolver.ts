@@ -29,7 +29,7 @@ import { keepImages, type Subset } from './edits/subset.js';
 import type { ImagePins } from './images/image-pins.js';
 import type { Placer } from './placement/placer.js';
 import { withFuturePlaces } from './scopes/spec-effect.js';
-import type { SpecText } from './spec-checker.js';
+import type { SpecText } from './spec-reader.js';
 import { downgradeWarning } from './way-back/unfinished-migrations.js';
 import type { WayBack } from './way-back/way-back.js';
 

@@ -1,5 +1,5 @@
 import { meantOrKnown, parseSpecAsync, ShoalError, type SpecWords, setInSpecYaml } from '@shoal/common';
-import type { SpecText } from './spec-checker.js';
+import type { SpecText } from './spec-reader.js';
 
 /**
  * The text of a spec with another count for one service. Comments and layout stay.
