@@ -75,6 +75,15 @@ async function joinNodes(t: Test, { page, cluster }: Story): Promise<void> {
   for (const name of names) await row(page, name).getByText('connected').waitFor();
   await goTo(page, 'Join tokens');
   await page.getByRole('cell', { name: '0 of 3' }).waitFor();
+  await page.getByRole('button', { name: 'Create token' }).click();
+  await page.getByLabel('For an autoscaling group').check();
+  await page.getByLabel('Location').fill('default');
+  await page.getByLabel('Labels').fill('gateway, eu');
+  await checkLooks(t, page, 'token-ephemeral');
+  await page.getByRole('button', { name: 'Create', exact: true }).click();
+  await page.getByText('site: default').waitFor();
+  await page.keyboard.press('Escape');
+  await page.getByRole('cell', { name: 'ephemeral nodes at default with gateway, eu' }).waitFor();
   await checkLooks(t, page, 'tokens');
 }
 

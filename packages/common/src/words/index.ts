@@ -40,5 +40,6 @@ export * from './service-changes.js';
 export * from './service-metrics.js';
 export * from './status-classes.js';
 export * from './task-words.js';
+export * from './token-purpose.js';
 export * from './upgrade-words.js';
 export * from './way-back.js';

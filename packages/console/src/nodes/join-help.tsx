@@ -1,9 +1,12 @@
+import type { NewTokenView } from '@shoal/common';
 import type { JSX } from 'preact';
 import { Link } from '../ui/link.js';
 import { Section } from '../ui/page.js';
 import { Scrollable } from '../ui/scrollable.js';
 import { UnlessScoped } from '../ui/unless-scoped.js';
 import { AddHostsLink } from './additions/add-hosts-link.js';
+
+type JoinToken = Pick<NewTokenView, 'token' | 'site'>;
 
 /** How to add the first node. */
 export function JoinHelp(): JSX.Element {
@@ -38,11 +41,12 @@ export function JoinHelp(): JSX.Element {
 }
 
 /** The lines of agent.yaml that join a host to this cluster. */
-export function agentYaml(token: string): string {
-  return `cluster:\n  controller: ${window.location.hostname}:9898\n  token: ${token}\n`;
+export function agentYaml({ token, site }: JoinToken): string {
+  const node = site === undefined ? '' : `node:\n  site: ${site}\n`;
+  return `${node}cluster:\n  controller: ${window.location.hostname}:9898\n  token: ${token}\n`;
 }
 
-export function AgentSnippet({ token }: { token: string }): JSX.Element {
+export function AgentSnippet(token: JoinToken): JSX.Element {
   return (
     <Scrollable class="snippet" label="Lines for agent.yaml">
       {agentYaml(token)}

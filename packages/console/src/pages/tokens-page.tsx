@@ -1,4 +1,5 @@
 import type { TokenView } from '@shoal/common';
+import { tokenPurpose } from '@shoal/common/words';
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import { call } from '../data/api/operations.js';
@@ -55,10 +56,8 @@ interface TokensProps {
 const columns: readonly Column<TokenView>[] = [
   { heading: 'Token', kind: 'name', cell: ({ id }) => <code>{id}</code> },
   { heading: 'State', kind: 'status', cell: ({ state }) => <WordBadge word={state} /> },
-  {
-    heading: 'Uses left',
-    cell: ({ usesLeft, uses, forgetAfter }) => `${usesLeft} of ${uses}${forgetAfter ? ', ephemeral' : ''}`,
-  },
+  { heading: 'For', cell: tokenPurpose },
+  { heading: 'Uses left', cell: ({ usesLeft, uses }) => `${usesLeft} of ${uses}` },
   { heading: 'Expires', cell: ({ expiresAt }) => <Time at={expiresAt} /> },
   { heading: 'Created', cell: ({ createdAt }) => <Time at={createdAt} /> },
   { heading: 'By', cell: ({ createdBy }) => createdBy },

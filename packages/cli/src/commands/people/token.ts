@@ -1,4 +1,5 @@
 import type { OperationInput, TokenView } from '@shoal/common';
+import { tokenPurpose } from '@shoal/common/words';
 import type { Command } from 'commander';
 import { action } from '../../terminal/context.js';
 import { positiveInteger } from '../../terminal/output/arguments.js';
@@ -9,12 +10,6 @@ interface CreateFlags extends Omit<OperationInput<'token.create'>, 'labels'> {
   readonly label?: readonly string[];
 }
 
-function nodesOf({ site, labels, forgetAfter }: TokenView): string {
-  return [forgetAfter && 'ephemeral', 'nodes', site && `at ${site}`, labels && `with ${labels.join(', ')}`]
-    .filter(Boolean)
-    .join(' ');
-}
-
 function tokenTable(tokens: readonly TokenView[]): string {
   return formatTable(tokens, [
     { heading: 'ID', cell: (t) => t.id },
@@ -23,7 +18,7 @@ function tokenTable(tokens: readonly TokenView[]): string {
     { heading: 'EXPIRES', cell: (t) => localTime(t.expiresAt) },
     { heading: 'CREATED', cell: (t) => ago(t.createdAt) },
     { heading: 'BY', cell: (t) => t.createdBy },
-    { heading: 'FOR', cell: (t) => t.for ?? nodesOf(t) },
+    { heading: 'FOR', cell: (t) => tokenPurpose(t) },
   ]);
 }
 
