@@ -137,6 +137,7 @@ export * from './model/balancers/admin-access.js';
 export { adminAccessOf } from './model/balancers/admin-networks.js';
 export * from './model/balancers/balancers.js';
 export * from './model/balancers/broken-consumers.js';
+export * from './model/balancers/gateway-endpoints.js';
 export * from './model/balancers/intended-changes.js';
 export * from './model/balancers/list-routes.js';
 export { readBalancerParams } from './model/balancers/read-params.js';

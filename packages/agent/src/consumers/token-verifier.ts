@@ -1,4 +1,4 @@
-import { consumerNamePattern, type TokenRule } from '@shoal/common';
+import { consumerNamePattern, type TokenRule, tokenTerms } from '@shoal/common';
 import { errors, jwtVerify } from 'jose';
 import { ProviderKeys } from './provider-keys.js';
 
@@ -24,7 +24,7 @@ export class TokenVerifier {
 
   /** Undefined: it isn't valid. Rejects if the provider's keys are needed, and can't be read. */
   async verify(token: string): Promise<Bearer | undefined> {
-    const { issuer, audience, claim = 'azp' } = this.#rule;
+    const { issuer, audience, claim } = tokenTerms(this.#rule);
     try {
       // The provider's clock may be a little ahead.
       const options = { issuer, audience, requiredClaims: ['exp'], clockTolerance: 30 };

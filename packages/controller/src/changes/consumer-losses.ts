@@ -9,7 +9,7 @@ import {
   type Params,
   type SpecContent,
 } from '@shoal/common';
-import { askConsumerUse } from '../fleet/nodes/consumer-use.js';
+import { askCalls } from '../fleet/nodes/consumer-use.js';
 import type { Nodes } from '../fleet/nodes/nodes.js';
 
 /** A plan lists no more for one load balancer. */
@@ -38,7 +38,7 @@ export async function consumerLosses(
     );
     if (staying === undefined || (isDeepStrictEqual(params, staying.params) && !gateways.some(isChanged)))
       continue;
-    const { calls, unreached } = await askConsumerUse(nodes, names, service);
+    const { rows: calls, unreached } = await askCalls(nodes, names, service);
     const texts =
       unreached.length === names.length
         ? [`It may break consumers of ${service}: ${listed(unreached, 3)} can't be asked what they call.`]

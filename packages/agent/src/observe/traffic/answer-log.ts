@@ -63,8 +63,11 @@ export class AnswerLog {
     this.#routes = new NumberedNames(mostRoutes, shown);
   }
 
-  /** `at`: when it was answered, milliseconds since the epoch. Returns it as its route's history classifies it. */
-  add(logged: LoggedRequest, at: number): LoggedRequest {
+  /**
+   * `at`: when it was answered, milliseconds since the epoch. `prefix`: for its route's name.
+   * Returns it as its route's history classifies it.
+   */
+  add(logged: LoggedRequest, at: number, prefix = ''): LoggedRequest {
     const { status, path, method = '', host = '' } = logged;
     const second = Math.floor(at / 1000 - Math.floor(logged.seconds ?? logged.streamSeconds ?? 0));
     const miss = this.#files.miss(logged);
@@ -72,8 +75,8 @@ export class AnswerLog {
     const plain = path === undefined || miss === 'replaced' ? undefined : routeOfPath(path);
     // A form that was accepted is answered with a redirect.
     const isServed =
-      outcomeOf(status) === 'served' || (method.endsWith('POST') && (status === 302 || status === 303));
-    const route = plain ? this.#routes.number(routeName(method, host, plain), second, isServed) : 0;
+      outcomeOf(status) === 'served' || (method === 'POST' && (status === 302 || status === 303));
+    const route = plain ? this.#routes.number(prefix + routeName(method, host, plain), second, isServed) : 0;
     const request = route === 0 ? classifyAlone(logged) : this.#historyOf(route).classify(logged, second);
     const { seconds, body, isStalledUpload, hasUnknownStatus } = request;
     const result =

@@ -110,10 +110,7 @@ export class Traffic implements TrafficReader {
     const request = observed.answers.add(counted, Math.min(at, now));
     if (counted.consumer) {
       observed.consumers ??= new AnswerLog(this.#shown, mostConsumerRoutes);
-      observed.consumers.add(
-        { ...counted, method: `${counted.consumer}'s ${counted.method}` },
-        Math.min(at, now),
-      );
+      observed.consumers.add(counted, Math.min(at, now), `${counted.consumer}'s `);
       this.consumerUse.count(service, counted, Math.min(at, now));
     }
     observed.recent.count(request, now, at);

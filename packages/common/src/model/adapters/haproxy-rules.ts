@@ -2,7 +2,7 @@
 
 import { parseDuration } from '../../base/config/duration.js';
 import { readNetwork } from '../../base/network.js';
-import { tokenRuleId } from '../routing/consumers.js';
+import { keyHeaderOf, tokenRuleId } from '../routing/consumers.js';
 import { type BalancerParams, bytesOf } from '../routing/sites.js';
 import type { NamedRoute, NamedSite } from './balancer.js';
 import { poolOf } from './haproxy-pools.js';
@@ -163,10 +163,10 @@ function* policyRules(policy: Policy): Generator<Rule> {
 
 function* consumerRules({ consumers, limits = [] }: Policy): Generator<Rule> {
   if (consumers) {
-    const { allow, keys = true, keyHeader = 'X-Api-Key', tokens } = consumers;
+    const { allow, tokens } = consumers;
     yield {
       kind: 'consumer',
-      fixed: { keyHeader: keys && keyHeader, tokens: tokens ? tokenRuleId(tokens) : false },
+      fixed: { keyHeader: keyHeaderOf(consumers), tokens: tokens ? tokenRuleId(tokens) : false },
     };
     if (!allow.includes('*')) yield { kind: 'admitted', list: allow.map((name) => `${name} yes`) };
   }

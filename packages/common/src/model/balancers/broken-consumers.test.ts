@@ -1,6 +1,6 @@
 import t from 'tap';
 import { builtinBlueprintsDir, loadBlueprints } from '../../index.js';
-import type { VirtualHost } from '../routing/sites.js';
+import type { ConsumerRule, VirtualHost } from '../routing/sites.js';
 import type { Params } from '../spec/spec.js';
 import { type BalancerState, brokenConsumers, type ConsumerCalls } from './broken-consumers.js';
 
@@ -71,6 +71,16 @@ t.test("a limit below today's use names those over it", async (t) => {
     'It limits partner-b at api.example to 10 requests a second, but partner-b sent up to 50 since yesterday.',
   ]);
   t.match(broken(state({ rateLimit: { perSecond: 50 } })), [/limits api.example to 50/]);
+});
+
+t.test('a default that is written out names nobody', async (t) => {
+  const tokens = { issuer: 'https://id.example', audience: 'orders' };
+  const before = state({ consumers: { allow: ['*'], tokens } });
+  const after = (consumers: Partial<ConsumerRule>) =>
+    brokenConsumers(before, state({ consumers: { allow: ['*'], tokens, ...consumers } }), calls, now);
+  t.same(after({ keys: true, keyHeader: 'X-Api-Key', tokens: { ...tokens, claim: 'azp' } }), []);
+  t.same(after({ keyHeader: 'x-api-key', tokens: { ...tokens, keysUrl: 'https://id.example/keys' } }), []);
+  t.match(after({ tokens: { ...tokens, claim: 'sub' } }), [/stops accepting the present tokens/]);
 });
 
 t.test('harmless changes name nobody', async (t) => {

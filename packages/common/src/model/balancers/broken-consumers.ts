@@ -1,15 +1,14 @@
 // Whom a change of load balancers or gateways would break, from what consumers have called.
 
 import { isDeepStrictEqual } from 'node:util';
-import { isMapping } from '../../base/config/is-mapping.js';
 import { listed } from '../../base/text/listed.js';
 import type { SpecContent } from '../blueprint/blueprint-set.js';
-import { resolveEachLayer } from '../manifest/resolve-params.js';
+import { keyHeaderOf, tokenTerms } from '../routing/consumers.js';
 import { limitsOf, rateFor } from '../routing/rate-limits.js';
 import { applicationRoutes, type CompiledRoute } from '../routing/routes.js';
 import { type BalancerParams, type Rules, routeFor, siteFor, type VirtualHost } from '../routing/sites.js';
 import { entryRules } from '../routing/trace-rules.js';
-import type { Params } from '../spec/spec.js';
+import { endpointsByLayer } from './gateway-endpoints.js';
 
 /** The successful requests of a consumer for one method and path. */
 export interface ConsumerCalls {
@@ -89,10 +88,9 @@ function newRule(old: Rules, next: Rules, { consumer, method, client }: Consumer
   const [was, is] = [old.consumers, next.consumers];
   if (is === undefined) return undefined;
   if (!is.allow.includes('*') && !is.allow.includes(consumer)) return 'admits fewer consumers';
-  if (was?.keys !== false && (is.keys === false || is.keyHeader !== was?.keyHeader))
-    return 'stops reading API keys as before';
-  const tokens = [was, is].map((rule) => rule?.tokens && { ...rule.tokens, keysUrl: '' });
-  return was?.tokens && !isDeepStrictEqual(...(tokens as [unknown, unknown]))
+  const [oldHeader, header] = [was ?? is, is].map((rule) => (keyHeaderOf(rule) || '').toLowerCase());
+  if (oldHeader && oldHeader !== header) return 'stops reading API keys as before';
+  return was?.tokens && !isDeepStrictEqual(tokenTerms(was.tokens), is.tokens && tokenTerms(is.tokens))
     ? 'stops accepting the present tokens'
     : undefined;
 }
@@ -109,11 +107,12 @@ function isServed(
 ): boolean | undefined {
   const service = content.spec.services[params.backends?.[route.shares[0]?.[0] ?? '']?.service ?? ''];
   const blueprint = service && content.blueprints.get(service.blueprint);
-  if (!service || !blueprint || !('endpoints' in blueprint.parameters)) return undefined;
+  const endpoints = service && endpointsByLayer(blueprint, service)[0];
+  if (!endpoints) return undefined;
   const { rewrite, path: prefix } = route;
   const sent = rewrite === undefined ? calls.path : `${rewrite}/${calls.path.slice(prefix.length)}`;
   const segments = sent.split('/').filter(Boolean);
-  return endpointsOf(resolveEachLayer(blueprint, service)[0]?.params ?? {}).some(({ method, path }) => {
+  return endpoints.some(({ method, path }) => {
     const wanted = path.split('/').filter(Boolean);
     const matches = wanted.every(
       (part, at) =>
@@ -121,18 +120,6 @@ function isServed(
     );
     return method === calls.method && wanted.length === segments.length && matches;
   });
-}
-
-/** KrakenD's, from its parameters and from its own configuration. */
-function endpointsOf({ endpoints, configuration }: Params): { method: string; path: string }[] {
-  const lists = [endpoints, isMapping(configuration) ? configuration['endpoints'] : undefined];
-  return lists
-    .flatMap((list) => (Array.isArray(list) ? list : []))
-    .filter(isMapping)
-    .map((one) => ({
-      method: String(one['method'] ?? 'GET').toUpperCase(),
-      path: String(one['path'] ?? one['endpoint']),
-    }));
 }
 
 function* lowLimits(

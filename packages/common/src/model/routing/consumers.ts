@@ -13,6 +13,20 @@ export function consumerRulesOf({ sites }: Params): ConsumerRule[] {
   return hosts.flatMap((site) => levelsOf(site).flatMap((level) => level.consumers ?? []));
 }
 
+/** The header with the API key; false: the rule accepts no keys. */
+export function keyHeaderOf({ keys = true, keyHeader = 'X-Api-Key' }: ConsumerRule): string | false {
+  return keys && keyHeader;
+}
+
+/** What a token must have. `claim` names the consumer. */
+export function tokenTerms({
+  issuer,
+  audience,
+  claim = 'azp',
+}: TokenRule): Required<Omit<TokenRule, 'keysUrl'>> {
+  return { issuer, audience, claim };
+}
+
 /** How a load balancer names the rule to its agent. */
 export function tokenRuleId(rule: TokenRule): string {
   return sha256(canonicalJson(rule)).slice(0, 16);

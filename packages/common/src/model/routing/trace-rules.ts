@@ -1,5 +1,6 @@
 import { overlaps, readNetwork } from '../../base/network.js';
 import { listed } from '../../base/text/listed.js';
+import { keyHeaderOf } from './consumers.js';
 import type { CountedLimit } from './rate-limits.js';
 import type { TracedRule } from './route-views.js';
 import { bytesOf, type ConsumerRule, type Rules, type SiteRoute } from './sites.js';
@@ -79,8 +80,9 @@ export function entryRules(
   return found.filter((rule) => !!rule);
 }
 
-function consumerWords({ allow, keys = true, tokens }: ConsumerRule): string {
-  const proofs = [keys && 'an API key', tokens && `a token from ${tokens.issuer}`]
+function consumerWords(rule: ConsumerRule): string {
+  const { allow, tokens } = rule;
+  const proofs = [keyHeaderOf(rule) && 'an API key', tokens && `a token from ${tokens.issuer}`]
     .filter(Boolean)
     .join(' or ');
   return `${proofs} of ${allow.includes('*') ? 'any consumer' : some(allow)}`;

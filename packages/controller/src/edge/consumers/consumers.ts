@@ -13,7 +13,7 @@ import {
 import { listJson, putJson } from '../../base/store/json.js';
 import { keys } from '../../base/store/keys.js';
 import type { Store } from '../../base/store/store.js';
-import { askConsumerUse } from '../../fleet/nodes/consumer-use.js';
+import { askLastUses } from '../../fleet/nodes/consumer-use.js';
 import type { Nodes } from '../../fleet/nodes/nodes.js';
 import { type ConsumerRecord, validKeys } from '../../records/cluster/consumer-record.js';
 import { KeySender } from './key-sender.js';
@@ -57,7 +57,8 @@ export class Consumers {
     limit,
   }: OperationInput<'consumer.list'>): Promise<OperationOutput<'consumer.list'>> {
     const { nodes, now } = this.#deps;
-    const { lastUses, unreached } = await askConsumerUse(nodes, this.sender.readers());
+    const { rows, unreached } = await askLastUses(nodes, this.sender.readers());
+    const lastUses = new Map(rows.toSorted((a, b) => a[1] - b[1]));
     const names = [...new Set([...this.#withKeys(), ...lastUses.keys()])]
       .filter((name) => name.includes(search))
       .sort();
@@ -72,7 +73,7 @@ export class Consumers {
   /** @throws ShoalError `consumer-exists`, `consumer-limit-reached` */
   create(wanted: readonly string[], by: string): Promise<ConsumerChange> {
     const names = [...new Set(wanted)];
-    return this.#change(names, by, () => {
+    return this.#issue(names, by, () => {
       const present = new Set(this.#withKeys());
       const taken = names.filter((name) => present.has(name));
       if (taken.length > 0)
@@ -93,7 +94,7 @@ export class Consumers {
 
   /** @throws ShoalError `consumer-unknown`, `input-invalid` */
   rotate({ name, overlap = '7d' }: OperationInput<'consumer.rotate'>, by: string): Promise<ConsumerChange> {
-    return this.#change([name], by, () => {
+    return this.#issue([name], by, () => {
       const ms = parseDuration(overlap);
       if (ms > longestOverlapMs)
         throw new ShoalError('input-invalid', `overlap: expected at most 90d, found ${overlap}`);
@@ -105,14 +106,19 @@ export class Consumers {
   }
 
   /** @throws ShoalError `consumer-unknown` */
-  revoke(name: string): Promise<ConsumerChange> {
-    return this.#change([name], undefined, () => this.#keysOf(name).slice(0, 0));
+  async revoke(name: string): Promise<ConsumerChange> {
+    const unconfirmed = await this.#write(() => {
+      this.#keysOf(name);
+      return [{ name, keys: [] }];
+    });
+    return { keys: [], unconfirmed };
   }
 
   #withKeys(): string[] {
     return [...this.#records.values()].flatMap(({ name, keys }) => (keys.length > 0 ? name : []));
   }
 
+  /** @throws ShoalError `consumer-unknown` */
   #keysOf(name: string): Keys {
     const found = validKeys(this.#records.get(name), this.#deps.now());
     if (found.length > 0) return found;
@@ -125,33 +131,28 @@ export class Consumers {
     );
   }
 
-  /** `kept`: the keys that stay; it may throw. `createdBy`: each name also gets a new key. */
-  async #change(
-    names: readonly string[],
-    createdBy: string | undefined,
-    kept: () => Keys,
-  ): Promise<ConsumerChange> {
+  /** Gives each name a new key. `kept`: the keys that stay; it may throw. */
+  async #issue(names: readonly string[], createdBy: string, kept: () => Keys): Promise<ConsumerChange> {
+    const made = names.map((name) => ({ name, key: `shoalk_${randomBytes(32).toString('base64url')}` }));
+    const unconfirmed = await this.#write(() => {
+      const [staying, createdAt] = [kept(), this.#deps.now()];
+      return made.map(({ name, key }) => ({
+        name,
+        keys: [...staying, { hash: hashSecret(key), createdAt, createdBy }],
+      }));
+    });
+    return { keys: made, unconfirmed };
+  }
+
+  /** `decide` runs between other changes. Resolves with the nodes that haven't confirmed this one. */
+  async #write(decide: () => Omit<ConsumerRecord, 'changedAt'>[]): Promise<string[]> {
     const { store, now } = this.#deps;
-    const made =
-      createdBy === undefined
-        ? []
-        : names.map((name) => ({ name, key: `shoalk_${randomBytes(32).toString('base64url')}` }));
     await this.#queue.run(async () => {
-      const [staying, changedAt] = [kept(), now()];
-      const records = names.map((name, index): ConsumerRecord => {
-        const key = made[index]?.key;
-        return {
-          name,
-          changedAt,
-          keys:
-            key && createdBy
-              ? [...staying, { hash: hashSecret(key), createdAt: changedAt, createdBy }]
-              : staying,
-        };
-      });
+      const changedAt = now();
+      const records = decide().map((record) => ({ ...record, changedAt }));
       await store.transact({ writes: records.map((record) => putJson(keys.consumer(record.name), record)) });
       for (const record of records) this.#records.set(record.name, record);
     });
-    return { keys: made, unconfirmed: await this.sender.use([...this.#records.values()]) };
+    return this.sender.use([...this.#records.values()]);
   }
 }

@@ -1,35 +1,40 @@
 import type { ConsumerCalls } from '@shoal/common';
 import type { NodeDirectory } from './node-directory.js';
 
-/** What some nodes' load balancers have seen of consumers. */
-export interface SeenConsumers {
-  /** By consumer, ms since the epoch. Empty if a service was asked for. */
-  readonly lastUses: ReadonlyMap<string, number>;
-  /** Each node's own. */
-  readonly calls: readonly ConsumerCalls[];
+type Nodes = Pick<NodeDirectory, 'connection'>;
+
+interface Answers<Row> {
+  /** Those of all nodes. */
+  readonly rows: readonly Row[];
   readonly unreached: readonly string[];
 }
 
-/** Asks for the calls at one load balancer, or without `service` for the last uses. Never rejects. */
-export async function askConsumerUse(
-  nodes: Pick<NodeDirectory, 'connection'>,
+/** What consumers have called at a load balancer, by node. Never rejects. */
+export function askCalls(
+  nodes: Nodes,
   names: readonly string[],
-  service = '',
-): Promise<SeenConsumers> {
+  service: string,
+): Promise<Answers<ConsumerCalls>> {
+  return ask(nodes, names, service);
+}
+
+/** When each node has last seen each consumer, in ms since the epoch. Never rejects. */
+export function askLastUses(nodes: Nodes, names: readonly string[]): Promise<Answers<[string, number]>> {
+  return ask(nodes, names, '');
+}
+
+async function ask<Row>(nodes: Nodes, names: readonly string[], service: string): Promise<Answers<Row>> {
   const answers = await Promise.all(
     names.map((name) =>
       nodes
         .connection(name)
         ?.ask.request('consumerUse', { service })
-        .then(({ json }) => JSON.parse(json) as unknown[])
+        .then(({ json }) => JSON.parse(json) as Row[])
         .catch(() => undefined),
     ),
   );
-  const rows = answers.flatMap((answer) => answer ?? []);
-  const lastUses = service ? [] : (rows as [string, number][]).sort((a, b) => a[1] - b[1]);
   return {
-    lastUses: new Map(lastUses),
-    calls: service ? (rows as ConsumerCalls[]) : [],
+    rows: answers.flatMap((answer) => answer ?? []),
     unreached: names.filter((_, index) => answers[index] === undefined),
   };
 }

@@ -1,8 +1,6 @@
 import {
+  endpointsByLayer,
   getOrAdd,
-  isMapping,
-  type Params,
-  resolveEachLayer,
   type StatSeries,
   serviceMetric,
   type TrafficFigures,
@@ -50,34 +48,14 @@ export async function gatewayTraffic(
 /** Only servers that share no URL pattern with another one. */
 function patternsByServer({ blueprint, spec }: Wiring): Map<string, Set<string>> {
   const servers = new Map<string, Set<string | undefined>>();
-  const layers = blueprint && 'endpoints' in blueprint.parameters ? resolveEachLayer(blueprint, spec) : [];
-  for (const { pattern, hosts } of layers.flatMap(({ params }) => backendsIn(params)))
+  for (const { pattern, hosts } of endpointsByLayer(blueprint, spec)
+    .flat()
+    .flatMap(({ backends }) => backends))
     for (const host of hosts) getOrAdd(servers, plain(pattern), () => new Set()).add(serverIn(host).address);
   const patterns = new Map<string, Set<string>>();
   for (const [pattern, addresses] of servers)
     for (const address of addresses) getOrAdd(patterns, address ?? '', () => new Set()).add(pattern);
   return new Map([...patterns].filter(([, all]) => [...all].every((one) => servers.get(one)?.size === 1)));
-}
-
-/** A service of the cluster is the host "". */
-function backendsIn({
-  endpoints,
-  configuration,
-  service,
-  hosts,
-}: Params): { pattern: string; hosts: string[] }[] {
-  const raw = isMapping(configuration) ? configuration : {};
-  const defaults = raw['host'] ?? (service ? [''] : hosts);
-  return [...mappings(endpoints), ...mappings(raw['endpoints'])]
-    .flatMap((endpoint) => mappings(endpoint['backends'] ?? endpoint['backend']))
-    .map((backend) => ({
-      pattern: String(backend['urlPattern'] ?? backend['url_pattern']),
-      hosts: [backend['service'] ? '' : (backend['hosts'] ?? backend['host'] ?? defaults)].flat().map(String),
-    }));
-}
-
-function mappings(list: unknown): Record<string, unknown>[] {
-  return Array.isArray(list) ? list.filter(isMapping) : [];
 }
 
 /** KrakenD reports `{id}` as `{{.Id}}`. */
