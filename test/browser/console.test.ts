@@ -83,7 +83,7 @@ async function joinNodes(t: Test, { page, cluster }: Story): Promise<void> {
   await page.getByRole('button', { name: 'Create', exact: true }).click();
   await page.getByText('site: default').waitFor();
   await page.keyboard.press('Escape');
-  await page.getByRole('cell', { name: 'ephemeral nodes at default with gateway, eu' }).waitFor();
+  await page.getByRole('cell', { name: 'ephemeral nodes at default with eu, gateway' }).waitFor();
   await checkLooks(t, page, 'tokens');
 }
 

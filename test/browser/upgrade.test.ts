@@ -85,7 +85,8 @@ test('services with older blueprints are listed, and updated after a summary', {
     { ...plain, service: 'web', blueprint: 'nginx', isPinned: true },
   ];
   const differences = [{ service: 'edge', action: 'reload', problem: '' }];
-  const plan = { warnings: [], nodes: [{ differences }, { differences }] } as unknown as Plan;
+  const losses = [{ kind: 'lockout', service: 'edge', text: 'It locks out the admins from 203.0.113.7.' }];
+  const plan = { warnings: [], losses, nodes: [{ differences }, { differences }] } as unknown as Plan;
   const { page, problems } = await visit(
     t,
     {
@@ -101,6 +102,7 @@ test('services with older blueprints are listed, and updated after a summary', {
   await button(page, 'Update all…').click();
   t.ok(await page.getByLabel('Back up db first').isChecked());
   t.equal(await page.getByText('edge will reload.').count(), 1);
+  await page.getByRole('dialog').getByText('It locks out the admins').waitFor();
   await checkLooks(t, page, 'blueprint-update-plan');
   t.same(problems, []);
   const sent = page.waitForRequest(/release\.update\?/);
@@ -108,5 +110,6 @@ test('services with older blueprints are listed, and updated after a summary', {
   const { searchParams } = new URL((await sent).url());
   t.match(searchParams.getAll('services').join(), /^\W*db\W+edge\W*$/);
   t.equal(searchParams.get('backup'), 'true');
+  t.equal(searchParams.get('confirmed'), 'true');
   await page.waitForURL(/\/rollouts\/13$/);
 });
