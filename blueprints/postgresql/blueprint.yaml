@@ -329,6 +329,16 @@ steps:
 
   #include fragments/unit-steps.yaml
 
+  - id: lost-data
+    type: exec
+    check: ["{{ command }}", is-intact]
+    command:
+      - sh
+      - -ec
+      - '"$0" require-restore; systemctl stop "$1" "$1-etcd" "$1-monitor"; "$0" start-over'
+      - "{{ command }}"
+      - "{{ unit }}"
+    timeout: 5m
   - id: members
     type: exec
     check: ["{{ command }}", is-tidy]

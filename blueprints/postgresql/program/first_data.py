@@ -27,9 +27,12 @@ def control(name: str) -> str:
     return next(line.split(":")[1].strip() for line in lines if line.startswith(name))
 
 
-def require_new() -> None:
+def require_restore_or_new(had_data: bool = False) -> None:
     """Its backups may be gone with the data, or be on another host."""
-    if (host.CONFIG / "had-data").exists() or host.read("current.json")["hadData"]:
+    if host.read("current.json")["hasRestore"]:
+        return
+    backups.require_none()
+    if had_data or (host.CONFIG / "had-data").exists() or host.read("current.json")["hadData"]:
         raise Refused(
             f"{host.SERVICE} had data, but {host.NAME} has neither that nor a backup. If {host.DATA} is on a disk, mount it. "
             f"Otherwise copy its backups to {backups.folder() or 'the repository'} and set restore: {{ service: {host.SERVICE} }}, "
@@ -45,9 +48,7 @@ def create(password: str) -> None:
     shutil.rmtree(STAGED, ignore_errors=True)
     current = host.read("current.json")
     source = current["restore"]
-    if not current["hasRestore"]:
-        backups.require_none()
-        require_new()
+    require_restore_or_new()
     is_successor = current["hasRestore"] and (not source or source["service"] == host.SERVICE)
     host.remember(backupsSince=int(time.time()) if is_successor else 0)
     if source:

@@ -7,6 +7,7 @@ from argparse import ArgumentParser
 import commands
 import diverged
 import dumps
+import first_data
 import force_quorum
 import host
 import logins
@@ -37,6 +38,9 @@ def hand_over() -> None:
 INTERNAL = {
     "load": membership.check_start,
     "is-member": lambda: int(not membership.is_member()),
+    "is-intact": lambda: int(membership.has_lost_data()),
+    "require-restore": lambda: first_data.require_restore_or_new(had_data=True),
+    "start-over": membership.start_over,
     "is-tidy": lambda: int(not membership.is_tidy()),
     "has-limit": lambda: int(lower_limit.is_due()),
     "lower-limit": lower_limit.apply,

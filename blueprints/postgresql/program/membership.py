@@ -34,6 +34,18 @@ def is_alone() -> bool:
     return is_member() and not other_hosts() and host.read("current.json")["all"] == [host.NAME]
 
 
+def has_lost_data() -> bool:
+    """A single node has no peer to copy from. An upgrade has no data while it switches."""
+    is_switching = (host.state().get("upgrade") or {}).get("phase") == "switch"
+    return is_alone() and not host.has_data() and not is_switching
+
+
+def start_over() -> None:
+    """With its units stopped. `prepare` then treats this node like a new host."""
+    set_etcd_aside()
+    (host.HOME / "state.json").unlink()
+
+
 def forget_marks() -> None:
     host.remember(marks={})
     host.AHEAD.unlink(missing_ok=True)

@@ -221,7 +221,7 @@ await t.test(
     // Otherwise autovacuum would write WAL after the drill, which only the recovery replays.
     await sql('update large set n = 0 where n % 4 = 0', 'vacuum analyze large');
     const stated = Number(restored.exec(await command('drill'))?.[1]);
-    await db1.exec(`systemctl stop 'postgresql-db*'; rm -r ${home}`);
+    await db1.exec(`systemctl stop postgresql-db; rm -r ${home}/data; systemctl start postgresql-db`);
     const { stdout, stderr } = await cluster.apply(
       databaseSpec({ nodes: 'db1', params: 'fullBackupsKept: 3' }),
       'a test',
@@ -230,7 +230,7 @@ await t.test(
     t.match(stdout + stderr, 'db has no data, but has a backup from');
     const recovery = apply('restore: { service: db }');
     const real = await shell(`until [ -e ${home}/data.partial ]; do sleep 0.25; done; date +%s.%N
-    until [ -e ${home}/data ]; do sleep 0.25; done; date +%s.%N`);
+    until [ -e ${home}/data/PG_VERSION ]; do sleep 0.25; done; date +%s.%N`);
     await recovery;
     const [from = 0, to = 0] = real.slice(3).split('\n').map(Number);
     t.comment(`the drill stated ${stated} s, and the recovery took ${(to - from).toFixed(1)} s`);
