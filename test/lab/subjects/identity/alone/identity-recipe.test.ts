@@ -292,25 +292,19 @@ t.test('a lost administrator is replaced', async (t) => {
   });
 });
 
-/** The load balancer's status for a new token of the client partner, and the key that has signed it. */
+/** The load balancer's status for a token. Its certificate is only for id.example. */
+async function statusFor(token: string): Promise<string> {
+  const curl = `curl -sSk -o /dev/null -w '%{http_code}' -H 'Authorization: Bearer ${token}'`;
+  return (await app.exec(`${curl} https://api.example/realms/staff`)).stdout;
+}
+
+/** The status for a new token of the client partner, and the key that has signed it. */
 async function callApi(): Promise<{ status: string; key: string }> {
   const form = 'grant_type=client_credentials&client_id=partner&client_secret=its-secret';
-  const curl = async (...words: string[]) =>
-    (await app.exec(['curl', '-sS', '--cacert', '/root/ca.pem', ...words])).stdout;
-  const token: string = JSON.parse(
-    await curl('-d', form, `${realm}/protocol/openid-connect/token`),
-  ).access_token;
-  const bearer = `Authorization: Bearer ${token}`;
-  const status = await curl(
-    '-o',
-    '/dev/null',
-    '-w',
-    '%{http_code}',
-    '-H',
-    bearer,
-    'http://api.example/realms/staff',
-  );
-  return { status, key: token.slice(0, token.indexOf('.')) };
+  const url = `${realm}/protocol/openid-connect/token`;
+  const { stdout } = await app.exec(['curl', '-sS', '--cacert', '/root/ca.pem', '-d', form, url]);
+  const token: string = JSON.parse(stdout).access_token;
+  return { status: await statusFor(token), key: token.slice(0, token.indexOf('.')) };
 }
 
 t.test('a scheduled rotation waits for SAML applications, and a command names them', async (t) => {
@@ -325,6 +319,7 @@ t.test('a scheduled rotation waits for SAML applications, and a command names th
   const accepts = async (library: string) =>
     (await logIn(library, 'kim', 'first', persistent)).startsWith('{');
   t.same([await accepts('onelogin'), await accepts('pysaml2')], [true, true]);
+  t.equal(await statusFor('made.up.token'), '401');
   const calls = [await callApi()];
   const calling = lab.waitFor(
     async () => calls.push(await callApi()) && calls.at(-1)?.key !== calls[0]?.key,
