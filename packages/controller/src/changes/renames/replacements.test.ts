@@ -2,6 +2,7 @@ import { needs } from '@shoal/common/testing/needs';
 import { t } from 'tap';
 import { admin } from '../../controller.test.support.js';
 import { callerOf } from '../../safety.test.support.js';
+import { enroll } from '../../serve/link/fake-agent.test.support.js';
 import { following, settled } from '../git/git.test.support.js';
 import { cluster, file } from '../service-releases.test.support.js';
 import { app, database, edge, specWith } from './renames.test.support.js';
@@ -89,3 +90,21 @@ t.test('a commit that replaces one is refused, and cannot be approved', { skip: 
   await settled(controller);
   t.equal(controller.parts.rollouts.versions.latest, 1);
 });
+
+t.test(
+  'so is a commit that moves it away from its data, or splits that',
+  { skip: needs('git') },
+  async (t) => {
+    const { controller, work } = await following(t, { 'cluster.yaml': specWith({ notes: app() }) });
+    const { token } = await controller.parts.tokens.create({ ttlMs: 60_000, uses: 1, createdBy: 'ann' });
+  await enroll(controller.addresses.grpc, token, 'n2');
+  for (const [nodes, text] of [
+      [['n2'], /its data is on n1, so it would start empty on n2/],
+      [['n1', 'n2'], /2 nodes would each have their own files/],
+    ] as const) {
+      const commit = work.commit('Move', { 'cluster.yaml': specWith({ notes: { ...app(), nodes } }) });
+      t.match((await settled(controller)).waiting, { commit: { id: commit }, reason: 'refused', text });
+    }
+    t.equal(controller.parts.rollouts.versions.latest, 1);
+  },
+);
