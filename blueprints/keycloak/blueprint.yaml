@@ -449,7 +449,7 @@ steps:
   #program admin.py adopt.py commands.py compare.py definition.py database.py directories.py directory_search.py host.py
   #program directory_locks.py directory_settings.py factory_settings.py migration.py safeguards.py saml.py schemas.py take_back.py
   #program judge.py keys.py kit_probe.py logins.py main.py monitor.py peers.py provide.py realms.py serve.py server.py upgrade.py
-  #program extensions.py identity_providers.py
+  #program extensions.py identity_providers.py kit_http.py
   - { id: command, type: file, path: "{{ command }}", template: command.sh.liquid, mode: "0755" }
 
   # Keycloak reads it again each minute.

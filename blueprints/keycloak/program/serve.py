@@ -1,9 +1,8 @@
 """What the monitor has measured, over HTTP, for the agent and for the other nodes."""
 
 import json
-import socket
-from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 
+from kit_http import Listener, QuietHandler
 from monitor import Monitor
 
 
@@ -36,9 +35,7 @@ def serve() -> None:
     monitor = Monitor()
     address = monitor.settings["address"]
 
-    class Handler(BaseHTTPRequestHandler):
-        timeout = 10
-
+    class Handler(QuietHandler):
         def do_GET(self) -> None:
             status, body, headers = answer(monitor, self.path)
             self.send_response(status)
@@ -49,17 +46,6 @@ def serve() -> None:
             self.end_headers()
             self.wfile.write(body.encode())
 
-        def log_message(self, *_: object) -> None:
-            pass
-
-    class Listener(ThreadingHTTPServer):
-        address_family = socket.AF_INET6 if ":" in address else socket.AF_INET
-
-        def server_bind(self) -> None:
-            """Without the lookup of this host's name, which can take long."""
-            self.socket.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
-            self.socket.bind(self.server_address)
-
-    listener = Listener((address, monitor.settings["healthPort"]), Handler)
+    listener = Listener(address, monitor.settings["healthPort"], Handler)
     monitor.start()
     listener.serve_forever()

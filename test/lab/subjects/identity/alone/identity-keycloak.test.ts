@@ -191,9 +191,9 @@ t.test('what people set in Keycloak is compared, and only overwritten on request
   await identity.apply({ ...titled('One'), [`${demo}.overwrite`]: true });
   await identity.apply({ [`${demo}.overwrite`]: false });
   await admin('PUT', '/demo', { displayName: 'By hand' });
-  await identity.apply(
-    titled('One', { displayNameHtml: 'New', clients: [{ clientId: 'new', secret: password }] }),
-  );
+  const clients = [{ clientId: 'new', secret: password }];
+  // The protection would refuse the logins of later tests, if they overlap.
+  await identity.apply(titled('One', { displayNameHtml: 'New', clients, bruteForceProtected: false }));
   t.match(JSON.parse(await admin('GET', '/demo')), { displayName: 'By hand', displayNameHtml: 'New' });
   t.equal(JSON.parse(await admin('GET', '/demo/clients?clientId=new'))[0].secret, password);
   await identity.notice(/realm demo was changed in Keycloak: displayName/);

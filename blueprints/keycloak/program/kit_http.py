@@ -1,0 +1,1 @@
+../../../blueprint-kit/kit_http.py
