@@ -96,7 +96,7 @@ def apply(admin: Admin, name: str, wanted: dict[str, Any], overwrite: bool, sett
     try:
         add(admin, name, compare.additions(wanted, found.record), [client for client in wanted.get("clients", []) if client["clientId"] in created])
         update(admin, name, wanted, found, changes + removed)
-        complete_saml_clients(admin, name, wanted)
+        complete_saml_clients(admin, name, wanted, created)
         identity_providers.apply(admin, name, wanted)
     except Refused as refusal:
         failure = refusal
@@ -130,12 +130,13 @@ def update(admin: Admin, name: str, wanted: dict[str, Any], found: Comparison, c
                 raise Refused(f"realm {name}: can't set {listed(own)}: {refusal}")
 
 
-def complete_saml_clients(admin: Admin, name: str, wanted: dict[str, Any]) -> None:
+def complete_saml_clients(admin: Admin, name: str, wanted: dict[str, Any], created: set[str | None]) -> None:
     if clients := [client for client in wanted.get("clients", []) if client.get("protocol") == "saml"]:
         found = compared(admin, name, wanted)
         live = compare.objects(found.live)
         for client in (client for client in clients if client["clientId"] in live):
-            values = safeguards.missing(safeguards.SAML, live[client["clientId"]], take_back.paths(client))
+            is_new = found.record.get("isNew") or client["clientId"] in created
+            values = safeguards.missing(safeguards.NEW_SAML if is_new else safeguards.SAML, live[client["clientId"]], take_back.paths(client))
             update(admin, name, wanted, found, compare.changes_to(client["clientId"], values))
 
 

@@ -26,13 +26,14 @@ MASTER_EVENTS = [
 SAML: dict[str, Any] = {
     "attributes/saml.authnstatement": "true",
     "attributes/saml.server.signature": "true",
-    "attributes/saml.force.post.binding": "true",
     "attributes/saml.signature.algorithm": "RSA_SHA256",
     "attributes/saml_name_id_format": "username",
     "attributes/saml_signature_canonicalization_method": "http://www.w3.org/2001/10/xml-exc-c14n#",
 }
+# An application that is connected already may only take its response by a redirect.
+NEW_SAML = SAML | {"attributes/saml.force.post.binding": "true"}
 # No person has set these, so the spec can replace them.
-OWN_VALUES = REALM | SAML | {"resetPasswordAllowed": False, "enabledEventTypes": MASTER_EVENTS}
+OWN_VALUES = REALM | NEW_SAML | {"resetPasswordAllowed": False, "enabledEventTypes": MASTER_EVENTS}
 
 
 def missing(values: dict[str, Any], live: dict[str, Any], named: Collection[str]) -> dict[str, Any]:

@@ -71,6 +71,10 @@ export class IdentityCluster {
       'services.id.params.realms.demo.definition.users': [user],
       // It would refuse a user's logins that overlap.
       'services.id.params.realms.demo.definition.bruteForceProtected': false,
+      // The load can only verify a response that comes by a redirect.
+      'services.id.params.realms.demo.definition.clients.1.attributes': {
+        'saml.force.post.binding': 'false',
+      },
       // Argon2, the default, would take most of the two cores at two logins a second.
       'services.id.params.realms.demo.definition.passwordPolicy':
         'hashAlgorithm(pbkdf2-sha256) and hashIterations(1000)',

@@ -331,6 +331,17 @@ class Realms(unittest.TestCase):
             found = [self.client("sp")["attributes"].get(key) for key in attributes]
             self.assertEqual(found, ["true", None])
 
+    def test_only_a_new_saml_client_is_made_to_take_posts(self):
+        first, later = ({"clientId": name, "protocol": "saml"} for name in ("first", "later"))
+        key = "saml.force.post.binding"
+        self.apply({"clients": [first]})
+        self.assertEqual(self.client("first")["attributes"][key], "true")
+        # As an earlier version of the blueprint has left it.
+        api.call("PUT", f"/{self.name}/clients/{self.client('first')['id']}", {"attributes": {key: ""}})
+        self.apply({"clients": [first, later]})
+        found = [self.client(name)["attributes"].get(key) or None for name in ("first", "later")]
+        self.assertEqual(found, [None, "true"])
+
     def test_a_removed_client_is_disabled_until_it_returns(self):
         self.apply(FIRST)
         api.call("POST", f"/{self.name}/clients", {"clientId": "theirs", "description": "by hand"})
