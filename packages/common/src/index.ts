@@ -289,6 +289,7 @@ export { ephemeralConflicts, ephemeralProblems, labelWarnings } from './model/sp
 export { localDataProblems } from './model/spec-checks/check-local-data.js';
 export * from './model/spec-checks/check-plain-secrets.js';
 export * from './model/spec-checks/check-spec.js';
+export * from './model/spec-checks/check-targets.js';
 export * from './model/spec-checks/check-units.js';
 export * from './model/spec-checks/plain-links.js';
 export * from './model/spec-checks/shared-users.js';

@@ -66,3 +66,15 @@ t.test(
     await t.resolves(plan(...running));
   },
 );
+
+t.test("a change can't leave a balancer with a service that doesn't exist", async (t) => {
+  const web = 'web: { blueprint: nginx, nodes: [b], params: { listenPort: 8081 } }';
+  const apply = (...lines: string[]) =>
+    specChanges.apply({ ...specOf(...lines), reason: '', confirmed: true }, admin);
+  for (const blueprint of ['haproxy', 'nginx-lb']) {
+    const edge = (to: string) => `edge: { blueprint: ${blueprint}, nodes: [a], params: { service: ${to} } }`;
+    await t.rejects(plan(web, edge('wbe')), /c\.yaml:4:\d+: .*unknown service "wbe".*web/);
+    await ended(controller, (await apply(web, edge('web'))).revision);
+    await t.rejects(apply(edge('web')), /web can't be removed while edge sends requests to it/);
+  }
+});

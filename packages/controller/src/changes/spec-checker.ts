@@ -1,4 +1,5 @@
 import {
+  addedDanglingTargets,
   addedPlainSecrets,
   backendPortWarnings,
   budgetFor,
@@ -143,6 +144,8 @@ export class SpecChecker {
     await this.#checkPlainSecrets({ spec, blueprints }, running, document, text);
     const split = localDataProblems({ spec, blueprints }, running.map(asWritten), nodes.places(), document);
     await this.#refuseUnlessRollback(split, text);
+    const dangling = addedDanglingTargets({ spec, blueprints }, running.map(asWritten), document);
+    await this.#refuseUnlessRollback(dangling, text);
     this.#checkEphemeral({ spec, blueprints }, document);
     await runBlueprintChecks(spec, blueprints, nodes.places(), document);
     checkEmailDomains({ spec, blueprints }, running, document);
