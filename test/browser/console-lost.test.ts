@@ -94,6 +94,11 @@ async function revokeToken(t: Test, { page }: Story): Promise<void> {
 
 async function logOutAndIn(t: Test, { page, cluster }: Story): Promise<void> {
   await page.getByRole('button', { name: 'admin' }).click();
+  const json = { error: { code: 'unavailable', reason: 'disk-full', message: 'The disk is full' } };
+  await page.route('**/logout', (route) => route.fulfill({ status: 503, json }), { times: 1 });
+  await page.getByRole('button', { name: 'Log out' }).click();
+  await page.getByText('You are still logged in').waitFor();
+  await checkLooks(t, page, 'logout-failed');
   await page.getByRole('button', { name: 'Log out' }).click();
   await heading(page, 'Log in to Shoal').waitFor();
   await page.goto(`${cluster.url}/revisions/1`);

@@ -34,6 +34,8 @@ async function firstRun(t: Test, { page, cluster }: Story): Promise<void> {
   await checkLooks(t, page, 'login-before-first-run');
   await page.goto(cluster.firstRunUrl);
   await heading(page, 'Welcome to Shoal').waitFor();
+  await page.reload();
+  await heading(page, 'Welcome to Shoal').waitFor();
   t.notMatch(page.url(), 'token=', 'the address has no token');
   await page.getByLabel('Password', { exact: true }).fill('short');
   await page.getByText('7 more characters').waitFor();

@@ -72,6 +72,8 @@ test('second factors in the console', { skip: needs('chromium') }, async (t) => 
     await enterCode(page, code(120_000));
     await page.getByText('clock is about 2 minutes ahead').waitFor();
     await enterCode(page, code());
+    await button(page, 'I have saved them').waitFor();
+    for (const _ of [1, 2, 3]) await page.keyboard.press('Escape');
     await button(page, 'I have saved them').click();
     await panel.getByText('10 recovery codes left').waitFor();
     t.equal(await panel.getByRole('button', { name: 'Remove' }).count(), 0);

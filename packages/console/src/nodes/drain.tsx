@@ -4,7 +4,7 @@ import { call } from '../data/api/operations.js';
 import { drainState, servedElsewhere } from '../data/lib/draining.js';
 import { usePoll } from '../data/lib/use-poll.js';
 import { useRequest } from '../data/lib/use-request.js';
-import { applyEvent, cluster } from '../data/state/cluster.js';
+import { cluster, updateNode } from '../data/state/cluster.js';
 import { useRights } from '../data/state/session.js';
 import { useStore } from '../data/state/store.js';
 import { Dialog, DialogActions } from '../ui/dialog.js';
@@ -37,10 +37,7 @@ export function DrainNotice({ node, mayDrain }: { node: NodeView; mayDrain: bool
   if (state === undefined) return null;
   const undrain = () =>
     run(async () => {
-      for (const request of requests) {
-        const view = await call('node.undrain', { name: node.name, ...request });
-        cluster.update((state) => applyEvent(state, { type: 'node', node: view }));
-      }
+      for (const request of requests) await updateNode(call('node.undrain', { name: node.name, ...request }));
     });
   return (
     <Notice tone={state.isRequested ? 'warn' : 'busy'} title={state.title}>
@@ -73,11 +70,9 @@ export function DrainDialog({ node, service, onClose }: DrainDialogProps): JSX.E
   const unserved = affected.filter((name) => !servedElsewhere(name, node.name, nodes.values()));
   const drain = () =>
     run(async () => {
-      const view = await call('node.drain', {
-        name: node.name,
-        ...(service === undefined ? {} : { service }),
-      });
-      cluster.update((state) => applyEvent(state, { type: 'node', node: view }));
+      await updateNode(
+        call('node.drain', { name: node.name, ...(service === undefined ? {} : { service }) }),
+      );
       onClose();
     });
   return (

@@ -10,10 +10,10 @@ import { GuideLink } from '../ui/guide-link.js';
 import { Mark } from '../ui/icon.js';
 import { ErrorNotice, Notice } from '../ui/notice.js';
 
-/** Reads the token and removes it from the address, so that it isn't kept in the history. */
+/** Moves the token from the address to the tab's state, which a reload keeps but the history doesn't show. */
 function takeToken(): string {
-  const token = location.get().query.get('token') ?? '';
-  if (token !== '') window.history.replaceState(null, '', '/first-run');
+  const token: string = location.get().query.get('token') ?? window.history.state?.token ?? '';
+  window.history.replaceState({ token }, '', '/first-run');
   return token;
 }
 

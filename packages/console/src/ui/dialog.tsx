@@ -41,8 +41,10 @@ export function Dialog({ title, onClose, children, closable = true }: DialogProp
     event.preventDefault();
     if (closable) onClose();
   };
+  // Browsers close a dialog at a repeated Escape, even if `cancel` is prevented.
+  const reopen = () => ref.current?.isConnected && !closable && ref.current.showModal();
   return (
-    <dialog ref={ref} class="dialog" aria-labelledby={id} onCancel={onCancel}>
+    <dialog ref={ref} class="dialog" aria-labelledby={id} onCancel={onCancel} onClose={reopen}>
       <h2 id={id}>{title}</h2>
       <DraftNotice restored={found && { hasGaps: found.hasGaps ?? false, discard }}>
         {conflicts.map(

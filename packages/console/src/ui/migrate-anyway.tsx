@@ -2,16 +2,13 @@ import type { RolloutView } from '@shoal/common';
 import { brokeOldRelease } from '@shoal/common/words';
 import type { JSX } from 'preact';
 import { call } from '../data/api/operations.js';
-import { applyEvent, cluster } from '../data/state/cluster.js';
+import { updateRollout } from '../data/state/cluster.js';
 import { DialogButton } from './dialog-button.js';
 
 /** Continues a rollout that has stopped because its migration broke the old release in a copy. */
 export function MigrateAnyway({ rollout }: { readonly rollout: RolloutView }): JSX.Element | null {
   if (!rollout.possible.includes('retry') || !brokeOldRelease(rollout)) return null;
-  const accept = async (): Promise<void> => {
-    const next = await call('rollout.retry', { revision: rollout.revision, accept: true });
-    cluster.update((state) => applyEvent(state, { type: 'rollout', rollout: next }));
-  };
+  const accept = () => updateRollout(call('rollout.retry', { revision: rollout.revision, accept: true }));
   return (
     <DialogButton label="Migrate anyway" subject={`in revision ${rollout.revision}`} submit={accept}>
       <p>

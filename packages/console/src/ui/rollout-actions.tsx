@@ -3,7 +3,7 @@ import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import { ApiError } from '../data/api/api-error.js';
 import { call } from '../data/api/operations.js';
-import { applyEvent, cluster } from '../data/state/cluster.js';
+import { updateRollout } from '../data/state/cluster.js';
 import { AbortRollout } from './abort-rollout.js';
 import { MigrateAnyway } from './migrate-anyway.js';
 
@@ -47,8 +47,7 @@ export function useRolloutRequests(revision: number): RolloutRequests {
     try {
       const operation: Operation = immediate.has(action) ? (action as Operation) : 'abort';
       const input: OperationInput<'rollout.abort'> = keep ? { revision, keep } : { revision };
-      const rollout = await call(`rollout.${operation}`, input);
-      cluster.update((state) => applyEvent(state, { type: 'rollout', rollout }));
+      await updateRollout(call(`rollout.${operation}`, input));
       return true;
     } catch (thrown) {
       setError(ApiError.from(thrown));

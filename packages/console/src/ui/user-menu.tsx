@@ -3,10 +3,12 @@ import type { JSX } from 'preact';
 import { useEffect, useId, useRef, useState } from 'preact/hooks';
 import { logOut, type User } from '../data/api/session.js';
 import { drafts, removeAllDrafts } from '../data/drafts/drafts.js';
+import { useRequest } from '../data/lib/use-request.js';
 import { navigate } from '../data/state/router.js';
 import { refreshSession } from '../data/state/session.js';
 import { Icon } from './icon.js';
 import { Link } from './link.js';
+import { Notice } from './notice.js';
 
 /**
  * The current user and the logout button. It closes on Escape, on a click outside, or when it loses the
@@ -37,11 +39,12 @@ export function UserMenu({ user }: { user: User }): JSX.Element {
     setOpen(false);
     navigate('/account');
   };
+  const { error, run } = useRequest();
   const leave = async () => {
     if (drafts.get().size > 0 && !window.confirm('Log out, and discard your drafts?')) return;
-    const ended = await logOut().catch(() => undefined);
+    const { redirect } = await logOut();
     removeAllDrafts();
-    if (ended?.redirect !== undefined) window.location.assign(ended.redirect);
+    if (redirect !== undefined) window.location.assign(redirect);
     else await refreshSession();
   };
   return (
@@ -72,9 +75,14 @@ export function UserMenu({ user }: { user: User }): JSX.Element {
         <button type="button" class="button" onClick={openAccount}>
           Your account
         </button>
-        <button type="button" class="button" onClick={() => void leave()}>
+        <button type="button" class="button" onClick={() => void run(leave)}>
           Log out
         </button>
+        {error && (
+          <Notice tone="bad" urgent title="You are still logged in">
+            <p>{error.message}</p>
+          </Notice>
+        )}
       </div>
     </div>
   );

@@ -109,6 +109,22 @@ function withLicense(state: ClusterState, license: LicenseView): ClusterState {
   return { ...state, status: { ...status, tier: license.tier, license } };
 }
 
+/** Stores the rollout that a request returns. An event about it that arrives meanwhile is newer, or will be followed by one. */
+export async function updateRollout(request: Promise<RolloutView>): Promise<void> {
+  const before = cluster.get().rollouts;
+  const rollout = await request;
+  if (cluster.get().rollouts.get(rollout.revision) === before.get(rollout.revision))
+    cluster.update((state) => applyEvent(state, { type: 'rollout', rollout }));
+}
+
+/** The same for a node. */
+export async function updateNode(request: Promise<NodeView>): Promise<void> {
+  const before = cluster.get().nodes;
+  const node = await request;
+  if (cluster.get().nodes.get(node.name) === before.get(node.name))
+    cluster.update((state) => applyEvent(state, { type: 'node', node }));
+}
+
 /** Stores a license that the controller returned. */
 export function updateLicense(license: LicenseView): void {
   cluster.update((state) => withLicense(state, license));

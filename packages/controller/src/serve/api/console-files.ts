@@ -43,7 +43,7 @@ export async function addConsoleFiles(app: FastifyInstance, dir: string | undefi
     const [path = ''] = request.url.split('?');
     // The address of a page can look like a file, because nodes are named like hosts.
     const isPage =
-      (request.method === 'GET' || request.method === 'HEAD') && !/^\/(api|assets)(\/|$)/.test(path);
+      (request.method === 'GET' || request.method === 'HEAD') && !/^\/(api|assets|manual)(\/|$)/.test(path);
     if (isPage && installed) return reply.sendFile('index.html');
     if (!isPage) throw noSuchRoute(request);
     throw new ShoalError('console-not-installed', 'The console is not installed', {

@@ -259,7 +259,7 @@ t.test('the console is served with a strict policy', async (t) => {
   const script = await api.request('/assets/main-abc.js');
   t.match(script.headers.get('cache-control'), /immutable/);
   t.match(script.headers.get('content-type'), /javascript/);
-  t.equal((await api.request('/assets/gone.js')).status, 404);
+  for (const path of ['/assets/gone.js', '/manual/nope']) t.equal((await api.request(path)).status, 404);
   for (const path of ['/..%2fmetrics-token', '/assets/..%2f..%2fmetrics-token']) {
     t.notMatch(
       await (await api.request(path)).text(),
