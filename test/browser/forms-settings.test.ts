@@ -16,6 +16,7 @@ runStory(
   'the pages of settings',
   [
     ['a receiver is added, tested, changed and removed', receivers],
+    ['alerts are silenced, and that is ended', silences],
     ['backups are scheduled, and their key is saved', backups],
     ['single sign-on is set up, and keeps what the form lacks', singleSignOn],
     ['a signing key is rotated and scheduled, and old public keys are exported', signingKeys],
@@ -80,6 +81,22 @@ async function receivers(t: Test, { page }: Story): Promise<void> {
   await button(page, /^Remove 127/).click();
   await submit(page, 'Remove');
   await page.getByText('Nobody is notified').waitFor();
+}
+
+async function silences(t: Test, { page }: Story): Promise<void> {
+  await button(page, 'Silence alerts…').click();
+  await page.getByLabel('Alert', { exact: true }).selectOption('node-down');
+  await fill(page, 'Reason', markup);
+  await checkLooks(t, page, 'silence-form');
+  await submit(page, 'Silence');
+  await table(page, /^Silences/)
+    .getByText(markup)
+    .waitFor();
+  await region(page, 'Alerts and warnings').getByText('admin has silenced node-down everywhere').waitFor();
+  await checkLooks(t, page, 'silences');
+  await button(page, /^End the silence of node-down/).click();
+  await submit(page, 'End');
+  await page.getByText(markup).waitFor({ state: 'detached' });
 }
 
 async function backups(t: Test, { page }: Story): Promise<void> {

@@ -102,6 +102,19 @@ rollout: { gate: { observe: 0s } }
   t.equal(await cluster.ask(1), value, 'the node has it');
   await goTo(page, 'Secrets');
   await row.getByText('in use').waitFor();
+  await button(page, 'Set secret…').click();
+  const set = dialog.getByRole('button', { name: 'Set', exact: true });
+  await dialog.getByLabel('Name').fill('greeting');
+  await dialog.getByLabel('Value').fill('a mistake');
+  await dialog.getByText('It is used by web').waitFor();
+  t.ok(await set.isDisabled(), 'a secret is only replaced on request');
+  await checkLooks(t, page, 'secret-exists');
+  await dialog.getByLabel('Replace it').check();
+  await post('/secrets/greeting', { value: 'from elsewhere' });
+  await set.click();
+  await dialog.getByText('greeting was set meanwhile').waitFor();
+  await Promise.all([page.waitForResponse(/\/secrets$/), button(page, 'Show the current state').click()]);
+  await row.getByText('new value pending').waitFor();
   await row.getByRole('button', { name: /^New value/ }).click();
   await dialog.getByLabel('Or from a file').setInputFiles({
     name: 'greeting.txt',

@@ -2,7 +2,7 @@ import type { Page } from 'playwright-core';
 import type { Test } from 'tap';
 import { openPage } from './browser.js';
 import { checkLooks } from './looks.js';
-import { button, heading, logInFirst, password, runStory, type Story } from './story.js';
+import { button, heading, logInFirst, password, post, runStory, type Story } from './story.js';
 
 const name = 'Søren.山田';
 /** The browser of the invited person. */
@@ -89,7 +89,8 @@ async function account(t: Test, { cluster }: Story): Promise<void> {
   t.equal((await logIn('nine sprats in a tin')).status, 200);
 }
 
-async function manage(t: Test, { page, cluster }: Story): Promise<void> {
+async function manage(t: Test, story: Story): Promise<void> {
+  const { page, cluster } = story;
   const choose = async (user: string, action: RegExp) => {
     await button(page, `Manage ${user}`).click();
     await page.getByRole('radio', { name: action }).check();
@@ -100,7 +101,18 @@ async function manage(t: Test, { page, cluster }: Story): Promise<void> {
   await page.getByText('is the last admin').waitFor();
   await checkLooks(t, page, 'user-manage');
   await button(page, 'Cancel').click();
+  await post(story, `/users/${encodeURIComponent(name)}/role`, {
+    role: 'viewer',
+    scope: { services: ['shop'] },
+  });
   await button(page, `Change role of ${name}`).click();
+  await submit(page);
+  await dialog(page).getByText('has become viewer').waitFor();
+  await checkLooks(t, page, 'user-conflict');
+  await button(page, 'Show the current state').click();
+  await userRow(page).getByText('service shop').waitFor();
+  await button(page, `Change role of ${name}`).click();
+  await dialog(page).getByLabel('Services').fill('');
   await page.getByLabel('Locations').fill('');
   await submit(page);
   await userRow(page).getByText('whole cluster').waitFor();

@@ -542,6 +542,10 @@ Logs and monitoring:
     shows: ["Alerts can't be sent to …"]
     means: A [receiver](docs/guides/alerts.md) is unreachable or refuses messages, so you may be missing alerts.
     remedy: Correct its address or login, and run `shoal alert test`.
+  alerts-silenced:
+    shows: ["… has silenced …"]
+    means: Some alerts are [silenced](docs/guides/alerts.md#silence-alerts-for-planned-work), so receivers do not get them.
+    remedy: None is needed. To end that earlier, run `shoal alert unsilence ID`.
   test:
     shows: ["This is a test. Alerts of this cluster are sent here"]
     means: Somebody tested the receivers, with `shoal alert test` or in the console.

@@ -8,6 +8,7 @@ export type NoticeCode =
   | 'admin-networks-ineffective'
   | 'agent-file-damaged'
   | 'alerts-not-sent'
+  | 'alerts-silenced'
   | 'api-token-expired'
   | 'api-token-expiring'
   | 'api-token-orphaned'

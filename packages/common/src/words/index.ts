@@ -38,6 +38,7 @@ export * from './rights-text.js';
 export * from './rollout-words.js';
 export * from './service-changes.js';
 export * from './service-metrics.js';
+export * from './silenced-alerts.js';
 export * from './status-classes.js';
 export * from './task-words.js';
 export * from './token-purpose.js';

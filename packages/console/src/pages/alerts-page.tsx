@@ -6,6 +6,7 @@ import type { PageProps } from '../data/state/session.js';
 import { useStore } from '../data/state/store.js';
 import { LimitsPanel } from '../observe/alerts/limits-panel.js';
 import { ReceiversPanel } from '../observe/alerts/receivers-panel.js';
+import { SilencesPanel } from '../observe/alerts/silences-panel.js';
 import { Link } from '../ui/link.js';
 import { NoticeList } from '../ui/notice-list.js';
 import { Page, Section } from '../ui/page.js';
@@ -20,6 +21,7 @@ export function AlertsPage({ user }: PageProps): JSX.Element {
         {notices?.length === 0 && <p class="muted">Nothing needs attention.</p>}
         <NoticeList notices={sortNotices(notices ?? [])} />
       </Section>
+      <SilencesPanel />
       {may(user.role, 'admin') && (
         <StoredSettings name="alerts">
           {(props) => (

@@ -77,7 +77,11 @@ export function SecretsPage({ user }: PageProps): JSX.Element {
       </QueryResult>
       <Recipient />
       {dialog?.kind === 'set' && (
-        <SetSecret secret={dialog.secret} onClose={(set) => close(set !== undefined)} />
+        <SetSecret
+          secret={dialog.secret}
+          secrets={query.data?.secrets ?? []}
+          onClose={(set) => close(set !== undefined)}
+        />
       )}
       {dialog?.kind === 'remove' && (
         <RemoveSecret secret={dialog.secret} onClose={(removed = false) => close(removed)} />

@@ -1,4 +1,5 @@
 import type { ComponentChildren, JSX } from 'preact';
+import { reloadQueries } from '../data/lib/use-query.js';
 import { useRequest } from '../data/lib/use-request.js';
 import { Dialog, DialogActions } from './dialog.js';
 import { ErrorNotice } from './notice.js';
@@ -15,6 +16,9 @@ interface FormDialogProps {
   readonly children: ComponentChildren;
 }
 
+/** The reasons for which the controller refuses an outdated `basedOn`. */
+const outdated: readonly string[] = ['changed-meanwhile', 'setting-changed'];
+
 /** A form in a dialog. It shows the error if `submit` fails. */
 export function FormDialog({
   title,
@@ -30,11 +34,23 @@ export function FormDialog({
     event.preventDefault();
     void run(submit);
   };
+  const showCurrent = () => {
+    onClose();
+    reloadQueries();
+  };
   return (
     <Dialog title={title} onClose={onClose} closable={!busy}>
       <form class="form" onSubmit={onSubmit}>
         {children}
-        {error !== undefined && <ErrorNotice error={error} />}
+        {error !== undefined && (
+          <ErrorNotice error={error}>
+            {outdated.includes(error.reason ?? '') && (
+              <button type="button" class="button small" onClick={showCurrent}>
+                Show the current state
+              </button>
+            )}
+          </ErrorNotice>
+        )}
         <DialogActions busy={busy} disabled={disabled} onCancel={onClose}>
           {busy ? busyAction : action}
         </DialogActions>

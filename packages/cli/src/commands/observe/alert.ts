@@ -1,8 +1,14 @@
-import { type ReceiverTestView, ShoalError } from '@shoal/common';
+import {
+  type ReceiverTestView,
+  ShoalError,
+  type SilenceTarget,
+  type SilenceView,
+  silencedAlerts,
+} from '@shoal/common';
 import type { Command } from 'commander';
 import { action } from '../../terminal/context.js';
 import { formatTable } from '../../terminal/output/table.js';
-import { printable } from '../../terminal/output/text.js';
+import { left, localTime, printable } from '../../terminal/output/text.js';
 
 function resultTable(receivers: readonly ReceiverTestView[]): string {
   return formatTable(receivers, [
@@ -11,9 +17,61 @@ function resultTable(receivers: readonly ReceiverTestView[]): string {
   ]);
 }
 
-/** `shoal alert test`. */
+function silenceTable(silences: readonly SilenceView[]): string {
+  if (silences.length === 0) return 'No alerts are silenced.\n';
+  return formatTable(silences, [
+    { heading: 'ID', cell: ({ id }) => id },
+    { heading: 'ALERTS', cell: silencedAlerts },
+    { heading: 'LEFT', cell: ({ endsAt }) => left(endsAt) },
+    { heading: 'BY', cell: ({ createdBy }) => printable(createdBy) },
+    { heading: 'REASON', cell: ({ reason }) => printable(reason) },
+  ]);
+}
+
+interface SilenceFlags extends SilenceTarget {
+  readonly for?: string;
+  readonly reason: string;
+}
+
+/** `shoal alert silence|silences|unsilence|test`. */
 export function addAlertCommands(program: Command): void {
-  const alert = program.command('alert').description('Test the receivers of alerts');
+  const alert = program.command('alert').description('Silence alerts, and test their receivers');
+  alert
+    .command('silence')
+    .description('Stop sending some alerts for a time; the status still shows them')
+    .option('--node <name>', "Silence this node's alerts, except those about failing requests")
+    .option('--service <name>', "Silence this service's alerts")
+    .option('--code <code>', 'Silence only the alerts with this code, such as disk-nearly-full')
+    .option('--for <duration>', 'How long the silence lasts, at most 30d (default: 2h)')
+    .requiredOption('--reason <text>', 'Record why, for the others who are on call')
+    .action(
+      action(async (context, { for: duration = '2h', ...flags }: SilenceFlags) => {
+        const made = await context.withClient((client) =>
+          client.call('alert.silence', { ...flags, duration }),
+        );
+        context.show(made, () => `silenced ${silencedAlerts(made)} until ${localTime(made.endsAt)}\n`);
+        if (!context.json) context.note(`To end it earlier: shoal alert unsilence ${made.id}`);
+      }),
+    );
+  alert
+    .command('silences')
+    .description('List the silences that are in force')
+    .action(
+      action(async (context) => {
+        const { silences } = await context.withClient((client) => client.call('alert.list-silences', {}));
+        context.show(silences, silenceTable);
+      }),
+    );
+  alert
+    .command('unsilence')
+    .argument('<id>', 'The ID of the silence, from "shoal alert silences"')
+    .description('End a silence early')
+    .action(
+      action(async (context, id: string) => {
+        const ended = await context.withClient((client) => client.call('alert.unsilence', { id }));
+        context.show(ended, () => `ended the silence of ${silencedAlerts(ended)}\n`);
+      }),
+    );
   alert
     .command('test')
     .description('Send a test message to all receivers; exits with 6 if one fails')

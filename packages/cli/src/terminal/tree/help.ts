@@ -38,7 +38,7 @@ const groups: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     doctor: 'Check this host and its cluster, and suggest fixes',
     members: 'List the hosts that take part in the gossip',
     network: 'Show whether traffic between nodes is encrypted',
-    alert: 'Test the receivers of alerts',
+    alert: 'Silence alerts, and test their receivers',
   },
   'Certificates and protection:': {
     firewall: 'Show who may connect to each service',

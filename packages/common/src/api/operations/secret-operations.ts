@@ -13,6 +13,8 @@ export interface SecretOperations {
       name: SecretName;
       /** Text of 4 characters to 512 KiB. @writeOnly */
       value: string;
+      /** The `version` that it replaces, or `none` for a new secret. If it has another by now, the request is refused. @maxLength 100 */
+      basedOn?: string;
     };
     output: SecretView;
   };

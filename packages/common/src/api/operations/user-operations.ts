@@ -32,6 +32,8 @@ export interface UserOperations {
       scope?: Scope;
       /** Whether to drop the limits that `scope` doesn't name. Default: only if `scope` is given. */
       replaceScope?: boolean;
+      /** The rights that the change is based on. If the user has others by now, the request is refused. */
+      basedOn?: { role: Role; scope?: Scope };
     };
     output: UserView;
   };

@@ -1,5 +1,13 @@
 import { useCallback, useEffect, useState } from 'preact/hooks';
 import { ApiError } from '../api/api-error.js';
+import { createStore, useStore } from '../state/store.js';
+
+const reloads = createStore(0);
+
+/** Sends the requests of the whole page again. */
+export function reloadQueries(): void {
+  reloads.update((count) => count + 1);
+}
 
 /** The result of a request. While it reloads, `data` keeps the previous result. */
 export interface Query<T> {
@@ -32,7 +40,7 @@ export function useQuery<T>(
       },
     );
     return () => abort.abort();
-  }, [...dependencies, round]);
+  }, [...dependencies, round, useStore(reloads)]);
   const reload = useCallback(() => setRound((value) => value + 1), []);
   return { data: state.data, error: state.error, loading: state.loading, reload };
 }

@@ -35,8 +35,9 @@ export function InviteUser({ onClose }: { onClose: () => void }): JSX.Element {
 /** Changes the role and scope of a user. */
 export function ChangeRole({ user, onClose }: { user: UserView; onClose: () => void }): JSX.Element {
   const { name, role, scope } = user;
-  const [rights, setRights] = useState<Rights>({ role, ...(scope && { scope }) });
-  const submit = () => call('user.set-role', { name, ...rights, replaceScope: true }).then(onClose);
+  const basedOn: Rights = { role, ...(scope && { scope }) };
+  const [rights, setRights] = useState(basedOn);
+  const submit = () => call('user.set-role', { name, ...rights, replaceScope: true, basedOn }).then(onClose);
   return (
     <FormDialog title={`Change the role of ${name}`} action="Save" submit={submit} onClose={onClose}>
       <RightsField value={rights} onChange={setRights} />

@@ -5,6 +5,7 @@ import {
   type Notice,
   type NoticeCode,
   noticeText,
+  type SilenceTarget,
 } from '@shoal/common';
 import { until } from '@shoal/common/testing/until';
 import t, { type Test } from 'tap';
@@ -38,6 +39,7 @@ function createWorld() {
     checks: 0,
     newerRollouts: [] as (typeof rollout)[],
     store: new MemoryStore(),
+    silences: [] as SilenceTarget[],
     harmful: undefined as HarmfulRelease | undefined,
   };
   const times = { startedAt: begin - 120_000, endedAt: begin - 60_000 };
@@ -78,6 +80,7 @@ function createWorld() {
       nodes: { views: () => world.nodes },
       rollouts: { list: async () => [...world.newerRollouts, { ...rollout, nodes }] },
       store: world.store,
+      silences: () => world.silences,
       watcher: { switchover: async () => undefined, harmfulRelease: () => world.harmful },
       timeline: { add: (event) => world.events.push(event) },
       logger: createLogger({ name: 'test', level: 'silent' }),
@@ -345,4 +348,51 @@ t.test('a warning on 5,000 nodes leaves room for other alerts', async (t) => {
     /requests fail/,
     'ca-expiring',
   ]);
+});
+
+t.test('a silenced alert is shown, but only sent if it outlasts the silence', async (t) => {
+  const { world, start, checked } = createWorld();
+  const alerts = await start(t);
+  const pass = async (rows: RecentTraffic[], ms: number) => {
+    world.rows = rows;
+    await checked();
+    world.now += ms;
+    await checked();
+  };
+  world.silences = [{ service: 'web' }];
+  await pass(failing, 40_000);
+  t.match(alerts.notices(), [{ code: 'errors-high' }]);
+  world.rows = working;
+  await checked();
+  world.silences = [];
+  await pass(working, 70_000);
+  t.same(world.messages, [], 'neither its start nor its end');
+
+  world.silences = [{ service: 'web' }];
+  await pass(failing, 40_000);
+  world.silences = [];
+  await until('a message', () => world.messages.length === 1);
+  world.silences = [{ service: 'web' }];
+  await pass(failing, 2 * 3_600_000);
+  t.equal(world.messages.length, 1, 'it is not repeated');
+  await pass(working, 200_000);
+  t.match(world.messages.at(-1), { alerts: [{ endedAt: world.now }] }, 'but its end is sent');
+});
+
+t.test('a new receiver gets nothing about alerts that have ended', async (t) => {
+  const { world, start, checked } = createWorld();
+  const alerts = await start(t);
+  for (const rows of [failing, working]) {
+    world.rows = rows;
+    await checked();
+    world.now += 70_000;
+    await checked();
+  }
+  t.equal(world.messages.length, 2);
+  const receivers = [
+    { name: 'new', send: async (message: AlertMessage) => void world.messages.push(message) },
+  ];
+  await alerts.configure({ settings: readAlertSettings(alertDefaults), receivers, console: () => '' });
+  await checked();
+  t.equal(world.messages.length, 2);
 });

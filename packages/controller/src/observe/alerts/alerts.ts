@@ -5,6 +5,7 @@ import {
   type Notice,
   type ReceiverTestView,
   ShoalError,
+  type SilenceTarget,
 } from '@shoal/common';
 import type { Store } from '../../base/store/store.js';
 import type { DrainRequests } from '../../fleet/nodes/drain-requests.js';
@@ -26,7 +27,7 @@ import {
   trackLogs,
 } from './conditions/silent-logs.js';
 import { latencyLimit } from './conditions/slow-requests.js';
-import type { Message } from './delivery/next-message.js';
+import { type Message, notifiedAfter } from './delivery/next-message.js';
 import { Notifier } from './delivery/notifier.js';
 import type { AlertMessage, Receiver } from './delivery/receiver.js';
 import type { Facts } from './facts.js';
@@ -75,6 +76,8 @@ export interface AlertsDeps {
   readonly rollouts: Pick<Rollouts, 'list'> & Partial<Pick<Rollouts, 'current'>>;
   readonly watcher?: Pick<Watcher, 'switchover' | 'harmfulRelease'>;
   readonly store: Store;
+  /** Default: none. */
+  readonly silences?: () => readonly SilenceTarget[];
   /** While true, nothing is checked or sent. Default: never. */
   readonly isMuted?: () => boolean;
   readonly timeline?: AlertTimeline;
@@ -217,7 +220,11 @@ export class Alerts {
       ];
       const conditions = mergeConditions(measured, this.#ofNotices);
       const before = this.#alerts;
-      const after = trackAlerts(before, conditions, { now: facts.now, afterMs: settings.afterMs });
+      const after = trackAlerts(before, conditions, {
+        now: facts.now,
+        afterMs: settings.afterMs,
+        silences: this.#deps.silences?.() ?? [],
+      });
       this.#alerts = await Promise.all(
         (await this.#withRevisions(before, after)).map((alert) => this.#withLikelyCause(alert, facts)),
       );
@@ -331,11 +338,13 @@ export class Alerts {
 
   #createNotifiers(told: AlertState['told']): Notifier[] {
     const { settings, receivers, logger, now } = this.#deps;
+    // A new receiver has no use for what ended before it existed.
+    const ended = { active: [], resolved: this.#alerts.filter((alert) => !isActive(alert)) };
     return receivers.map(
       (receiver) =>
         new Notifier({
           receiver,
-          told: told[receiver.name] ?? {},
+          told: told[receiver.name] ?? notifiedAfter({}, ended, this.#alerts, now()),
           afterMs: settings.afterMs,
           repeatMs: settings.repeatMs,
           compose: (message) => this.#compose(message),

@@ -9,9 +9,11 @@ import { alertsKey } from './alert-store.js';
 import { Alerts, type AlertsDeps } from './alerts.js';
 import { createReceivers } from './delivery/create-receiver.js';
 import { type AlertSettings, alertsSection } from './settings.js';
+import { Silences, silencesKey } from './silences.js';
 
 export interface OperationDeps {
   readonly alerts: Pick<Alerts, 'test'>;
+  readonly silences: Pick<Silences, 'list' | 'add' | 'remove'>;
 }
 
 /** Alerts and their receivers. */
@@ -23,9 +25,33 @@ const operations: Rows<AlertOperations, OperationDeps> = {
     audit: { input: () => ({}) },
     run: async (_input, { parts }) => ({ receivers: await parts.alerts.test() }),
   },
+  'alert.list-silences': {
+    summary: 'List the silences of alerts',
+    role: 'viewer',
+    scope: 'filtered',
+    http: { method: 'GET', path: '/silences' },
+    run: async (_input, { parts }) => ({ silences: parts.silences.list() }),
+  },
+  'alert.silence': {
+    summary: 'Stop sending the alerts of a node or a service for some time',
+    role: 'operator',
+    scope: 'checked',
+    http: { method: 'POST', path: '/silences' },
+    audit: { input: (input) => input },
+    run: (input, { parts, actor }) => parts.silences.add(input, actor.name),
+  },
+  'alert.unsilence': {
+    summary: 'End a silence early',
+    role: 'operator',
+    scope: 'checked',
+    http: { method: 'POST', path: '/silences/:id/remove' },
+    audit: { input: (input) => input },
+    run: ({ id }, { parts }) => parts.silences.remove(id),
+  },
 };
 
-export interface FeatureDeps extends Omit<AlertsDeps, 'settings' | 'receivers' | 'console' | 'isMuted'> {
+export interface FeatureDeps
+  extends Omit<AlertsDeps, 'settings' | 'receivers' | 'console' | 'isMuted' | 'silences'> {
   readonly config: BaseConfig & { readonly alerts: AlertSettings };
   readonly consoleAddress: { readonly url: string };
   readonly isLeading: () => boolean;
@@ -35,7 +61,7 @@ export interface FeatureDeps extends Omit<AlertsDeps, 'settings' | 'receivers' |
 export const alerts = feature({
   name: 'alerts',
   alertCodes,
-  storeKeys: [alertsKey],
+  storeKeys: [alertsKey, silencesKey],
   settings: alertsSection,
   operations,
   async open(deps: FeatureDeps) {
@@ -48,15 +74,26 @@ export const alerts = feature({
       section: alertsSection,
       apply: (config): Promise<void> => alerts.configure(configured(config)),
     });
-    const alerts = new Alerts({
+    const known = () => ({
+      node: deps.nodes.views().map(({ name }) => name),
+      service: [...new Set(deps.nodes.views().flatMap(({ services }) => services.map((one) => one.service)))],
+      code: [
+        ...new Set([...Object.keys(deps.alertCodes), ...alerts.notices(() => true).map(({ code }) => code)]),
+      ],
+    });
+    const silences: Silences = new Silences({ ...deps, known });
+    await silences.load();
+    const alerts: Alerts = new Alerts({
       ...deps,
+      silences: () => silences.list(),
       ...configured(stored ?? deps.config),
       // Alerts change nothing, so a controller on hold still sends them.
       isMuted: () => !deps.isLeading(),
       logger: deps.logger.child({ part: 'alerts' }),
     });
     return {
-      parts: { alerts },
+      parts: { alerts, silences },
+      notices: () => silences.notices(),
       running: alerts,
       metrics(registry) {
         const help = 'Active alerts by code, and by node, service or certificate.';
@@ -68,4 +105,12 @@ export const alerts = feature({
       },
     };
   },
+  scoped: ({ alerts, silences }, scope) => ({
+    alerts,
+    silences: {
+      list: () => silences.list(scope),
+      add: (input, createdBy) => silences.add(input, createdBy, scope),
+      remove: (id) => silences.remove(id, scope),
+    },
+  }),
 });

@@ -1,8 +1,9 @@
-import { doubledWait } from '@shoal/common';
+import { doubledWait, type SilenceTarget } from '@shoal/common';
 import { type Condition, keyOf } from '../../records/feature/condition.js';
 import type { HarmfulRelease } from '../watch/watcher.js';
 import type { AlertCode } from './alert-codes.js';
 import { consequencesIn } from './conditions/consequences.js';
+import { isSilenced } from './is-silenced.js';
 
 /** A revision that was rolled out shortly before an alert. */
 export interface RecentRevision {
@@ -24,6 +25,8 @@ export interface Alert extends Condition {
   readonly isDue: boolean;
   /** Another alert explains it, so only that one is shown and sent. */
   readonly isConsequence: boolean;
+  /** A silence covers it, or did so when it ended. It is shown, but not sent. */
+  readonly isSilenced?: boolean;
   /** How often it has ended and begun again. */
   readonly returns: number;
   readonly revision: RecentRevision | null;
@@ -106,6 +109,12 @@ function admitted<Found extends { readonly condition: Condition }>(
   return found.filter(({ condition }) => count(condition));
 }
 
+interface Tracking {
+  readonly now: number;
+  readonly afterMs: number;
+  readonly silences?: readonly SilenceTarget[];
+}
+
 /**
  * The alerts after a measurement. An alert begins at once, and ends when its condition hasn't held for a
  * while.
@@ -113,9 +122,10 @@ function admitted<Found extends { readonly condition: Condition }>(
 export function trackAlerts(
   alerts: readonly Alert[],
   conditions: readonly Condition[],
-  { now, afterMs }: { readonly now: number; readonly afterMs: number },
+  { now, afterMs, silences = [] }: Tracking,
 ): readonly Alert[] {
-  const consequences = consequencesIn(conditions);
+  // A silenced cause must not hide what it does to others.
+  const consequences = consequencesIn(conditions.filter((condition) => !isSilenced(condition, silences)));
   const present = new Map(
     conditions.map((condition) => [
       keyOf(condition),
@@ -148,5 +158,9 @@ export function trackAlerts(
       revision: null,
     };
   });
-  return [...kept, ...begun];
+  return [...kept, ...begun].map((alert) => {
+    // What was last seen during a silence stays quiet, also if that ends before the alert does.
+    const isCovered = isActive(alert) && isSilenced(alert, silences);
+    return isCovered ? { ...alert, isSilenced: true } : alert;
+  });
 }

@@ -8,6 +8,7 @@ import {
   type UserView,
 } from '@shoal/common';
 import type { Actor } from '../../base/callers/actor.js';
+import { changedMeanwhile } from '../../base/store/changed-meanwhile.js';
 import type { Store } from '../../base/store/store.js';
 import { userEvent } from '../../observe/timeline/request-events.js';
 import type { Timeline } from '../../observe/timeline/timeline.js';
@@ -60,7 +61,11 @@ export class People {
     const before = requireLocal(await users.require(input.name), 'role');
     // A scope, or the role admin, states all of the user's rights.
     const update = { replaceScope: input.scope !== undefined || input.role === 'admin', ...input };
-    const user = await users.update(before, (present) => withRights(present, updatedRights(present, update)));
+    const user = await users.update(before, (present) => {
+      if (input.basedOn && !sameRights(present, checkRights(input.basedOn)))
+        throw changedMeanwhile(`${present.name} has become ${rightsText(present)}`);
+      return withRights(present, updatedRights(present, update));
+    });
     if (!sameRights(before, user))
       this.#report(
         actor,

@@ -15,6 +15,8 @@ export interface Condition<Code extends string = string> {
   readonly nodes: readonly string[];
   /** Nodes of the servers behind this service that cause it. Absent: none, or not all are in the cluster. */
   readonly backendNodes?: readonly string[];
+  /** With `node-unhealthy` and `backend-down`: the services that fail. */
+  readonly services?: readonly string[];
   /** The revision to restore, with `change-bad`. */
   readonly undo?: number;
   /** With `undo`, if only some services should return to it. */

@@ -101,7 +101,7 @@ t.test("a feature's defaults, metrics and shared settings join the controller's"
 });
 
 t.test('a row can only respect scopes if its feature has a scoped view', async (t) => {
-  const operations: Rows<AlertOperations, { who: string }> = {
+  const operations: Rows<Pick<AlertOperations, 'alert.test'>, { who: string }> = {
     'alert.test': {
       summary: '',
       role: 'viewer',

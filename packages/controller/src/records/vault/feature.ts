@@ -22,7 +22,7 @@ const operations: Rows<SecretOperations, OperationDeps> = {
     scope: 'checked',
     http: { method: 'POST', path: '/secrets/:name' },
     audit: { input: ({ name }) => ({ name }) },
-    run: ({ name, value }, { parts, actor }) => parts.secrets.set(name, value, actor),
+    run: ({ name, value, basedOn }, { parts, actor }) => parts.secrets.set(name, value, actor, { basedOn }),
   },
   'secret.recipient': {
     summary: "Show the cluster's public age key, for encrypting secrets with SOPS",
@@ -88,7 +88,8 @@ export const secrets = feature({
     secrets: {
       recipient: () => secrets.recipient(),
       list: async () => scopes.usableSecrets(await secrets.list(), caller),
-      set: (name, value, actor) => secrets.set(name, value, actor, () => scopes.checkSecret(name, caller)),
+      set: (name, value, actor, options) =>
+        secrets.set(name, value, actor, { ...options, check: () => scopes.checkSecret(name, caller) }),
       remove: (name, force, actor) =>
         secrets.remove(name, force, actor, () => scopes.checkSecret(name, caller)),
     },

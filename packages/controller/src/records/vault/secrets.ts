@@ -1,6 +1,7 @@
 import type { Logger, RolloutView, SecretView, SerialQueue, Spec } from '@shoal/common';
 import { resolveParams, runsOn, ShoalError, secretReferences, serviceSecrets } from '@shoal/common';
 import type { Actor } from '../../base/callers/actor.js';
+import { changedMeanwhile } from '../../base/store/changed-meanwhile.js';
 import { getJson, listJson, putJson } from '../../base/store/json.js';
 import { keys } from '../../base/store/keys.js';
 import type { Store, Write } from '../../base/store/store.js';
@@ -80,6 +81,12 @@ export function useWrites(versions: Readonly<Record<string, string>>, revision: 
   );
 }
 
+interface SetOptions {
+  readonly basedOn?: string | undefined;
+  /** Runs first in the queue, and may refuse. So only those who may replace a value can test a guess. */
+  readonly check?: () => Promise<void>;
+}
+
 /** Sets, lists and removes secrets, and finds out which revisions use them. */
 export class Secrets {
   readonly #deps: SecretsDeps;
@@ -88,11 +95,13 @@ export class Secrets {
     this.#deps = deps;
   }
 
-  /** `check` runs first in the queue, and may refuse. So only those who may replace a value can test a guess. */
-  set(name: string, value: string, actor: Actor, check?: () => Promise<void>): Promise<SecretView> {
+  /** @throws ShoalError `changed-meanwhile` */
+  set(name: string, value: string, actor: Actor, { basedOn, check }: SetOptions = {}): Promise<SecretView> {
     const { vault, revisions, secretsInUse, queue, logger } = this.#deps;
     return queue.run(async () => {
       await check?.();
+      if (basedOn !== undefined && basedOn !== (vault.newest(name) ?? 'none'))
+        throw changedMeanwhile(`The secret ${name} was ${vault.newest(name) ? 'set' : 'removed'}`);
       const uses = await this.#uses(name);
       const inUse = await secretsInUse();
       const isUnchanged = vault.versionWith(name, value, [vault.current(name, inUse)]) !== undefined;
@@ -123,7 +132,7 @@ export class Secrets {
   }
 
   /**
-   * Removes a secret. Returns the revisions that need it, which can't be restored any more. `check`: see `set`.
+   * Removes a secret. Returns the revisions that need it, which can't be restored any more. `check`: see `SetOptions`.
    * @throws ShoalError `not_found`, `failed_precondition`
    */
   remove(

@@ -520,8 +520,11 @@ export function createFakeParts(store: Store = new MemoryStore()): FakeParts {
     },
     controllerChanges: fakeControllerChanges,
     alerts: { test: async () => [{ receiver: 'webhook chat.example.com', error: null }] },
+    silences: { list: () => [silence], add: async () => silence, remove: async () => silence },
   };
 }
+
+const silence = { id: '3f9a0c51d2', node: 'n1', reason: 'Work', createdBy: 'ann', createdAt: 1, endsAt: 2 };
 
 const place = { host: 'ctl', addresses: ['127.0.0.1:9898'] };
 const controllerView = { ...place, role: 'active', term: 1, active: place, standby: [] } as const;

@@ -59,6 +59,8 @@ const inputs: Readonly<Record<string, Record<string, unknown>>> = {
   'consumer.create': { names: ['partner'] },
   'consumer.rotate': { name: 'partner' },
   'consumer.revoke': { name: 'partner' },
+  'alert.silence': { node: 'n1', reason: 'Work' },
+  'alert.unsilence': { id: '3f9a0c51d2' },
   'ban.add': { networks: ['192.0.2.7'] },
   'ban.remove': { networks: ['192.0.2.7'] },
   'drift.list': { node: 'web1' },

@@ -3,7 +3,7 @@ export const serviceComments: Readonly<Record<string, string>> = {
   Accounts: 'Your own account: password, second factors, sessions, and logins of the command line.',
   Additions: 'Checks hosts and installs agents on them over SSH.',
   Adoptions: 'Takes over services that already run on a node.',
-  Alerts: 'Tests the receivers of alerts.',
+  Alerts: 'Silences alerts, and tests their receivers.',
   ApiTokens: 'Credentials for programs.',
   Audit: 'The audit log: who changed what, and whether the log is intact.',
   Backups: "Backups of the controller's state.",

@@ -630,6 +630,12 @@ export const controllerReasons = {
   'alert-receivers-none': 'failed_precondition',
   /** Somebody has changed the settings since the version in `basedOn`. Load them again. */
   'setting-changed': 'conflict',
+  /** Somebody has changed the user's rights or the secret since the state in `basedOn`. Load it again. */
+  'changed-meanwhile': 'conflict',
+  /** No silence has this ID. It may have ended. */
+  'silence-not-found': 'not_found',
+  /** A cluster can have 200 silences at a time. */
+  'silence-limit-reached': 'resource_exhausted',
   /** This setting is in `controller.yaml`, so it can only be changed there. */
   'setting-fixed': 'failed_precondition',
   /** Only `controller.yaml` may name a file or another folder of the host. */

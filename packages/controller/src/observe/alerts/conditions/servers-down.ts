@@ -31,12 +31,10 @@ export function nodesDown(nodes: readonly NodeView[]): readonly MeasuredConditio
     const unhealthy = services.filter((found) => isUnhealthy(found) && !isDrained(node, found.service));
     const [first] = unhealthy;
     if (first === undefined) return [];
-    const names = listed(
-      unhealthy.map(({ service }) => service),
-      3,
-    );
+    const failing = unhealthy.map(({ service }) => service);
     const detail = first.detail === '' ? '' : ` (${plainText(first.detail)})`;
-    return [{ ...about, code: 'node-unhealthy', text: `Node ${name}: ${names} is unhealthy${detail}` }];
+    const text = `Node ${name}: ${listed(failing, 3)} is unhealthy${detail}`;
+    return [{ ...about, code: 'node-unhealthy', text, services: failing }];
   });
 }
 
@@ -80,6 +78,7 @@ export function backendsDown({
       subject: { kind: 'service', name: service },
       text: `Service ${service}: ${words} down${checkWords([...answers])}`,
       nodes: [...found.balancers].sort(),
+      services: addresses.map((address) => backendServices?.get(address) ?? ''),
       ...behind(addresses, nodeAt),
     };
   });

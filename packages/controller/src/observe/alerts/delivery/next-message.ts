@@ -34,6 +34,10 @@ function isStanding({ notice }: Alert): boolean {
   return notice?.severity === 'warning' || notice?.subject.kind === 'rollout';
 }
 
+function isSent({ isConsequence, isSilenced }: Alert): boolean {
+  return !isConsequence && !isSilenced;
+}
+
 interface Limits {
   readonly now: number;
   readonly afterMs: number;
@@ -48,7 +52,7 @@ export function nextMessage(
   told: NotifiedAlerts,
   { now, afterMs, repeatMs, repeatsAll = false }: Limits,
 ): Message | undefined {
-  const active = alerts.filter((alert) => isActive(alert) && !alert.isConsequence);
+  const active = alerts.filter((alert) => isActive(alert) && isSent(alert));
   const isUntold = (alert: Alert) => told[idOf(alert)] === undefined;
   const due = active.filter((alert) => {
     const before = told[idOf(alert)];
@@ -63,7 +67,7 @@ export function nextMessage(
     if (isActive(alert)) return false;
     const before = told[idOf(alert)];
     // Without a first message, the receiver was offline for the whole alert.
-    return before === undefined ? alert.isDue && !alert.isConsequence : !before.isResolved;
+    return before === undefined ? alert.isDue && isSent(alert) : !before.isResolved;
   });
   if (due.length + resolved.length === 0) return undefined;
   const soon = active.filter(

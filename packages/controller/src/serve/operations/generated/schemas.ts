@@ -6761,6 +6761,41 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
     required: ['receiver', 'error'],
     additionalProperties: false,
   },
+  Silence: {
+    description: "While it lasts, its alerts aren't sent to receivers. The status still shows them.",
+    type: 'object',
+    properties: {
+      node: {
+        type: 'string',
+        description:
+          'The alerts about this node. Without `service`, it leaves out those about failing requests.',
+        maxLength: 253,
+      },
+      service: { type: 'string', description: 'The alerts about this service.', maxLength: 253 },
+      code: {
+        type: 'string',
+        description: 'The alerts with this code, such as `disk-nearly-full`.',
+        maxLength: 100,
+      },
+      id: { type: 'string' },
+      reason: { type: 'string' },
+      createdBy: { type: 'string' },
+      createdAt: {
+        type: 'integer',
+        description: 'Milliseconds since the epoch.',
+        format: 'epoch-ms',
+        minimum: 0,
+      },
+      endsAt: {
+        type: 'integer',
+        description: 'Milliseconds since the epoch.',
+        format: 'epoch-ms',
+        minimum: 0,
+      },
+    },
+    required: ['id', 'reason', 'createdBy', 'createdAt', 'endsAt'],
+    additionalProperties: false,
+  },
   Error: {
     description: 'The body of every failed request. docs/reference/errors.md lists the reasons.',
     type: 'object',
@@ -8869,6 +8904,12 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
       properties: {
         name: { type: 'string', pattern: secretNamePattern, expected: secretNameExpected },
         value: { type: 'string', description: 'Text of 4 characters to 512 KiB.', writeOnly: true },
+        basedOn: {
+          type: 'string',
+          description:
+            'The `version` that it replaces, or `none` for a new secret. If it has another by now, the request is refused.',
+          maxLength: 100,
+        },
       },
       required: ['name', 'value'],
       additionalProperties: false,
@@ -11035,6 +11076,29 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
           description:
             "Whether to drop the limits that `scope` doesn't name. Default: only if `scope` is given.",
         },
+        basedOn: {
+          type: 'object',
+          properties: {
+            role: {
+              type: 'string',
+              enum: ['viewer', 'operator', 'admin'],
+              description: 'The role of a user. Each role includes those before it.',
+            },
+            scope: {
+              type: 'object',
+              properties: {
+                sites: { type: 'array', items: { type: 'string' }, minItems: 1, maxItems: 100 },
+                services: { type: 'array', items: { type: 'string' }, minItems: 1, maxItems: 100 },
+              },
+              additionalProperties: false,
+              description: 'A part of the cluster. With both lists: these services at these locations.',
+            },
+          },
+          required: ['role'],
+          additionalProperties: false,
+          description:
+            'The rights that the change is based on. If the user has others by now, the request is refused.',
+        },
       },
       required: ['name', 'role'],
       additionalProperties: false,
@@ -12083,5 +12147,64 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
       required: ['receivers'],
       additionalProperties: false,
     },
+  },
+  'alert.list-silences': {
+    input: {
+      type: 'object',
+      properties: {},
+      additionalProperties: false,
+      description: 'The input of an operation that needs none.',
+    },
+    output: {
+      type: 'object',
+      properties: { silences: { type: 'array', items: { $ref: '#/components/schemas/Silence' } } },
+      required: ['silences'],
+      additionalProperties: false,
+    },
+  },
+  'alert.silence': {
+    description: 'Needs at least one of `node`, `service` and `code`.',
+    input: {
+      type: 'object',
+      properties: {
+        node: {
+          type: 'string',
+          description:
+            'The alerts about this node. Without `service`, it leaves out those about failing requests.',
+          maxLength: 253,
+        },
+        service: { type: 'string', description: 'The alerts about this service.', maxLength: 253 },
+        code: {
+          type: 'string',
+          description: 'The alerts with this code, such as `disk-nearly-full`.',
+          maxLength: 100,
+        },
+        duration: {
+          type: 'string',
+          description: 'At most 30d.',
+          format: 'duration-text',
+          maxLength: 20,
+          default: '2h',
+        },
+        reason: {
+          type: 'string',
+          description: 'Why, for the others who are on call.',
+          minLength: 1,
+          maxLength: 200,
+        },
+      },
+      required: ['reason'],
+      additionalProperties: false,
+    },
+    output: { $ref: '#/components/schemas/Silence' },
+  },
+  'alert.unsilence': {
+    input: {
+      type: 'object',
+      properties: { id: { type: 'string', minLength: 1, maxLength: 200 } },
+      required: ['id'],
+      additionalProperties: false,
+    },
+    output: { $ref: '#/components/schemas/Silence' },
   },
 };
