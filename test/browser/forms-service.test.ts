@@ -76,6 +76,7 @@ async function remove(t: Test, { page, cluster }: Story): Promise<void> {
   await section(page, 'web').click();
   await button(page, 'Remove…').click();
   await dialog.getByText(/removes the service web from node-1/).waitFor();
+  await dialog.getByText('shoal service purge web').waitFor();
   await checkLooks(t, page, 'service-remove');
   await dialog.getByRole('button', { name: 'Remove' }).click();
   await heading(page, /^Rollout of revision 5 succeeded/).waitFor();

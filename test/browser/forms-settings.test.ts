@@ -66,7 +66,9 @@ async function receivers(t: Test, { page }: Story): Promise<void> {
   await button(page, 'Add webhook').click();
   await fill(page, 'Address', 'chat');
   await press(page, 'Save');
-  await page.getByRole('dialog').getByRole('alert').waitFor();
+  await page.getByRole('dialog').getByRole('alert').getByText('Check the field “Address”').waitFor();
+  await page.getByText(/^Expected an address that starts with https.* no user or password$/).waitFor();
+  await checkLooks(t, page, 'alerts-mistake');
   await fill(page, 'Address', `${url}/secret-path`);
   await submit(page);
   await button(page, /^Change 127/).click();
@@ -81,6 +83,10 @@ async function receivers(t: Test, { page }: Story): Promise<void> {
   await button(page, /^Remove 127/).click();
   await submit(page, 'Remove');
   await page.getByText('Nobody is notified').waitFor();
+  await button(page, 'Change the limits').click();
+  await fill(page, 'Share of failed requests', '12 %');
+  await submit(page);
+  await region(page, 'Limits').getByText('0.12').waitFor();
 }
 
 async function silences(t: Test, { page }: Story): Promise<void> {

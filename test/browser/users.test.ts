@@ -28,6 +28,7 @@ async function invite(t: Test, { page, context, cluster }: Story): Promise<void>
   await page.getByLabel('User name').fill(name);
   await dialog(page).getByLabel('Role').selectOption('operator');
   await page.getByLabel('Locations').fill('lisbon, porto');
+  await page.getByText('No location is named lisbon or porto').waitFor();
   await checkLooks(t, page, 'user-invite');
   await submit(page);
   const link = (await page.getByLabel('One-time link').textContent()) ?? '';
@@ -66,6 +67,10 @@ async function account(t: Test, { cluster }: Story): Promise<void> {
       body: JSON.stringify({ name, password: typed }),
     });
   await logIn(password);
+  await guest.goto(`${cluster.url}/api-tokens`);
+  await guest.getByText('This page needs the role admin').waitFor();
+  t.equal(await button(guest, /^Create/).count(), 0);
+  await checkLooks(t, guest, 'closed-page');
   await button(guest, name).click();
   await button(guest, 'Your account').click();
   const other = guest.getByRole('row', { name: 'Firefox on Windows' });

@@ -131,7 +131,11 @@ export const cases: Readonly<Record<string, Case>> = {
   'consumer.revoke': failing(/^consumer-unknown$/, nobody),
   'alert.list-silences': plain,
   'alert.silence': { aim: ({ node, service }) => ({ node, service, reason: 'Work' }) },
-  'alert.unsilence': failing(/^silence-not-found$/, { id: 'none' }),
+  'alert.unsilence': {
+    aim: async ({ node, service }, { controller }) => ({
+      id: (await controller.parts.silences.add({ node, service, reason: 'Work' }, 'admin')).id,
+    }),
+  },
   'ban.list': plain,
   'ban.add': { input: { networks: ['192.0.2.7'] } },
   'ban.remove': failing(/^ban-unknown$/, { networks: ['192.0.2.8'] }),

@@ -2,6 +2,7 @@ import type { ComponentType, JSX } from 'preact';
 import { useEffect } from 'preact/hooks';
 import type { User } from '../data/api/session.js';
 import { cluster, followCluster } from '../data/state/cluster.js';
+import { may } from '../data/state/roles.js';
 import { location, matchPath } from '../data/state/router.js';
 import type { PageProps } from '../data/state/session.js';
 import { useStore } from '../data/state/store.js';
@@ -20,6 +21,7 @@ import { BlueprintsPage } from '../pages/blueprints-page.js';
 import { CertificatePage } from '../pages/certificate-page.js';
 import { CertificatesPage } from '../pages/certificates-page.js';
 import { CliLoginPage } from '../pages/cli-login-page.js';
+import { ClosedPage } from '../pages/closed-page.js';
 import { ConsumersPage } from '../pages/consumers-page.js';
 import { ControllersPage } from '../pages/controllers-page.js';
 import { EventsPage } from '../pages/events-page.js';
@@ -46,7 +48,7 @@ import { SingleSignOnPage } from '../pages/single-sign-on-page.js';
 import { TokensPage } from '../pages/tokens-page.js';
 import { UsersPage } from '../pages/users-page.js';
 import { ConnectionBanner } from '../ui/connection-banner.js';
-import { sectionOf, settings } from '../ui/navigation.js';
+import { isWithin, sectionOf, settings } from '../ui/navigation.js';
 import { RolloutBanner } from '../ui/rollout-banner.js';
 import { Warnings } from '../ui/warnings.js';
 import { DemoBanner } from './demo-banner.js';
@@ -112,6 +114,7 @@ export function Shell({ user }: { user: User }): JSX.Element {
   const [pattern = '', Page = NotFoundPage, guide = 'guides/console.md'] =
     routes.find(([one]) => matchPath(one, path) !== undefined) ?? [];
   const isSettings = sectionOf(path) === settings;
+  const closed = settings.pages?.find((page) => isWithin(path, page) && !may(user.role, page.role));
   return (
     <>
       <a class="skip" href="#main">
@@ -127,7 +130,11 @@ export function Shell({ user }: { user: User }): JSX.Element {
       <div class={isSettings ? 'with-sidebar' : undefined} key={path}>
         {isSettings && <SettingsNavigation user={user} path={path} />}
         <ErrorBoundary>
-          <Page user={user} params={matchPath(pattern, path) ?? {}} />
+          {closed ? (
+            <ClosedPage page={closed} />
+          ) : (
+            <Page user={user} params={matchPath(pattern, path) ?? {}} />
+          )}
         </ErrorBoundary>
       </div>
     </>

@@ -74,7 +74,7 @@ export function UsersPage({ user: self }: PageProps): JSX.Element {
     </button>
   );
   return (
-    <Page title="Users" actions={self.role === 'admin' ? invite : undefined}>
+    <Page title="Users" actions={invite}>
       <p class="lead muted">
         These people can use the console and <code>shoal login</code>. Changes also apply to open sessions.
       </p>

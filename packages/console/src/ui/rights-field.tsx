@@ -1,6 +1,9 @@
 import type { ProgramRights, Rights, Role } from '@shoal/common';
+import { listed } from '@shoal/common/words';
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
+import { cluster } from '../data/state/cluster.js';
+import { useStore } from '../data/state/store.js';
 import { Field } from './field.js';
 import { SelectField } from './select-field.js';
 
@@ -17,12 +20,19 @@ interface Typed {
   readonly blueprints: string;
 }
 
+function namesIn(text: string): string[] {
+  return text.match(/[^\s,]+/g) ?? [];
+}
+
+/** A scope can name what doesn't exist yet, so this is no error. */
+function unknownText(text: string, known: readonly string[], what: string): string | undefined {
+  const unknown = namesIn(text).filter((name) => !known.includes(name));
+  if (unknown.length === 0) return undefined;
+  const others = known.length === 0 ? '' : ` The cluster has ${listed([...new Set(known)].sort(), 8)}.`;
+  return `No ${what} is named ${unknown.join(' or ')}, so that gives no rights for now.${others}`;
+}
+
 function rightsOf({ role, blueprints, ...lists }: Typed): ProgramRights {
-  const namesIn = (text: string) =>
-    text
-      .split(',')
-      .map((name) => name.trim())
-      .filter(Boolean);
   const given = Object.entries(lists)
     .map(([key, text]) => [key, namesIn(text)] as const)
     .filter(([, names]) => names.length > 0);
@@ -54,6 +64,9 @@ export function RightsField({
     services: scope?.services?.join(', ') ?? '',
     blueprints: '',
   });
+  const nodes = [...useStore(cluster, (state) => state.nodes).values()];
+  const knownSites = nodes.map(({ site }) => site);
+  const knownServices = nodes.flatMap(({ services }) => services.map(({ service }) => service));
   const change = (part: Partial<Typed>) => {
     setTyped({ ...typed, ...part });
     onChange(rightsOf({ ...typed, ...part }));
@@ -73,13 +86,19 @@ export function RightsField({
             label="Locations"
             value={typed.sites}
             onInput={(sites) => change({ sites })}
-            hint="Separate names with commas. Leave empty for all locations."
+            hint={
+              unknownText(typed.sites, knownSites, 'location') ??
+              'Separate names with commas. Leave empty for all locations.'
+            }
           />
           <Field
             label="Services"
             value={typed.services}
             onInput={(services) => change({ services })}
-            hint="Separate names with commas. Leave empty for all services."
+            hint={
+              unknownText(typed.services, knownServices, 'running service') ??
+              'Separate names with commas. Leave empty for all services.'
+            }
           />
         </>
       )}

@@ -41,7 +41,7 @@ export function addAlertCommands(program: Command): void {
     .description('Stop sending some alerts for a time; the status still shows them')
     .option('--node <name>', "Silence this node's alerts, except those about failing requests")
     .option('--service <name>', "Silence this service's alerts")
-    .option('--code <code>', 'Silence only the alerts with this code, such as disk-nearly-full')
+    .option('--alert <code>', 'Silence only the alerts with this code, such as disk-nearly-full')
     .option('--for <duration>', 'How long the silence lasts, at most 30d (default: 2h)')
     .requiredOption('--reason <text>', 'Record why, for the others who are on call')
     .action(

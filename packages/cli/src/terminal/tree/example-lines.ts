@@ -90,7 +90,7 @@ shoal audit --all --json > audit.jsonl # Export everything
 shoal audit verify
 shoal audit accept --reason 'Restored from a backup'
 shoal alert silence --node web-1 --for 4h --reason 'New disks'
-shoal alert silence --service db --code data-not-backed-up --for 7d --reason 'The bucket is ordered'
+shoal alert silence --service db --alert data-not-backed-up --for 7d --reason 'The bucket is ordered'
 shoal alert silences
 shoal alert unsilence 3f9a0c51d2
 shoal alert test

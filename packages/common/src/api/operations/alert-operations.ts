@@ -6,7 +6,7 @@ import type { Name, NoInput } from './inputs.js';
 export interface AlertOperations {
   'alert.test': { input: NoInput; output: { receivers: readonly ReceiverTestView[] } };
   'alert.list-silences': { input: NoInput; output: { silences: readonly SilenceView[] } };
-  /** Needs at least one of `node`, `service` and `code`. */
+  /** Needs at least one of `node`, `service` and `alert`. */
   'alert.silence': {
     input: SilenceTarget & {
       /** At most 30d. @maxLength 20 @default "2h" */

@@ -15,7 +15,7 @@ export interface SilenceTarget {
   /** The alerts about this service. @maxLength 253 */
   readonly service?: string;
   /** The alerts with this code, such as `disk-nearly-full`. @maxLength 100 */
-  readonly code?: string;
+  readonly alert?: string;
 }
 
 /** While it lasts, its alerts aren't sent to receivers. The status still shows them. */

@@ -1,12 +1,11 @@
 import { useCallback, useEffect, useState } from 'preact/hooks';
 import { ApiError } from '../api/api-error.js';
-import { createStore, useStore } from '../state/store.js';
 
-const reloads = createStore(0);
+const reloads = new Set<() => void>();
 
 /** Sends the requests of the whole page again. */
 export function reloadQueries(): void {
-  reloads.update((count) => count + 1);
+  for (const reload of reloads) reload();
 }
 
 /** The result of a request. While it reloads, `data` keeps the previous result. */
@@ -40,7 +39,11 @@ export function useQuery<T>(
       },
     );
     return () => abort.abort();
-  }, [...dependencies, round, useStore(reloads)]);
+  }, [...dependencies, round]);
   const reload = useCallback(() => setRound((value) => value + 1), []);
+  useEffect(() => {
+    reloads.add(reload);
+    return () => reloads.delete(reload);
+  }, []);
   return { data: state.data, error: state.error, loading: state.loading, reload };
 }

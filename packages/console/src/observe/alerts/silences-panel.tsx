@@ -103,7 +103,7 @@ function NewSilence({ onClose }: { readonly onClose: () => void }): JSX.Element 
   const set = (key: keyof typeof typed) => (value: string) =>
     setTyped((before) => ({ ...before, [key]: value }));
   const { node, service, code, duration, reason } = typed;
-  const target = { ...(node && { node }), ...(service && { service }), ...(code && { code }) };
+  const target = { ...(node && { node }), ...(service && { service }), ...(code && { alert: code }) };
   const services = nodes.flatMap((one) => one.services.map((found) => found.service));
   const codes = notices.flatMap((notice) => (notice.severity === 'info' ? [] : notice.code));
   return (

@@ -60,6 +60,10 @@ function RemoveDialog({ service, onClose }: { service: string; onClose: () => vo
             {effects.map((text) => (
               <p key={text}>{sentence(text)}</p>
             ))}
+            <p>
+              Its files and data stay on the hosts until you run <code>shoal service purge {service}</code>.
+              Its secrets stay too.
+            </p>
             <Diff text={diff} label="Changes of the spec" />
           </>
         )}

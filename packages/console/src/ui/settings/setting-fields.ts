@@ -1,4 +1,5 @@
 import type { SettingValues } from '@shoal/common';
+import { capitalized } from '@shoal/common/words';
 
 /** What was typed, by the fields' paths. Null: a secret is to be removed. */
 export type Edits = Readonly<Record<string, string | null>>;
@@ -45,8 +46,9 @@ function withValue(
 function parse({ kind }: SettingField, text: string): unknown {
   if (text === '') return undefined;
   if (kind === 'list') return text.split(/\s*\n\s*/);
+  const number = text.endsWith('%') ? Number.parseFloat(text) / 100 : Number(text);
   // The controller explains what is wrong with other text.
-  return kind === 'number' && Number.isFinite(Number(text)) ? Number(text) : text;
+  return kind === 'number' && Number.isFinite(number) ? number : text;
 }
 
 /** The values after the edits. Keys without a field stay as they are, and so does a secret whose field is empty. */
@@ -62,4 +64,19 @@ export function applyEdits(
     if (edit === undefined || (edit === '' && isSealed(field))) return result;
     return withValue(result, path, parse(field, field.path === 'password' ? edit : edit.trim()));
   }, values);
+}
+
+/** What is wrong with one field. */
+export interface FieldMistake {
+  readonly field: SettingField;
+  readonly text: string;
+}
+
+/** The field that a message such as `alerts.receivers[0].smtp: expected host:port, found ...` is about. */
+export function mistakeIn(message: string, fields: readonly SettingField[]): FieldMistake | undefined {
+  const [, place, text = ''] = /^(\S+?)(?:\[\d+\])?: (.*?)(?:, found .*)?$/s.exec(message) ?? [];
+  const [field] = fields
+    .filter(({ path }) => place?.endsWith(`.${path}`))
+    .toSorted((one, other) => other.path.length - one.path.length);
+  return field && { field, text: capitalized(text) };
 }

@@ -97,8 +97,8 @@ t.test(
   async (t) => {
     const { controller, work } = await following(t, { 'cluster.yaml': specWith({ notes: app() }) });
     const { token } = await controller.parts.tokens.create({ ttlMs: 60_000, uses: 1, createdBy: 'ann' });
-  await enroll(controller.addresses.grpc, token, 'n2');
-  for (const [nodes, text] of [
+    await enroll(controller.addresses.grpc, token, 'n2');
+    for (const [nodes, text] of [
       [['n2'], /its data is on n1, so it would start empty on n2/],
       [['n1', 'n2'], /2 nodes would each have their own files/],
     ] as const) {

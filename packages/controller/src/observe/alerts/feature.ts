@@ -77,7 +77,7 @@ export const alerts = feature({
     const known = () => ({
       node: deps.nodes.views().map(({ name }) => name),
       service: [...new Set(deps.nodes.views().flatMap(({ services }) => services.map((one) => one.service)))],
-      code: [
+      alert: [
         ...new Set([...Object.keys(deps.alertCodes), ...alerts.notices(() => true).map(({ code }) => code)]),
       ],
     });

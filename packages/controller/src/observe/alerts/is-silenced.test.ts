@@ -36,8 +36,8 @@ t.test('a silence covers what is only about its node, service and code', async (
   t.equal(silenced({ node: 'lb' }), '');
   t.equal(silenced({ service: 'web' }), 'unhealthy backend errors');
   t.equal(silenced({ service: 'web', node: 'n2' }), '');
-  t.equal(silenced({ code: 'errors-high' }), 'errors visitors');
-  t.equal(silenced({ code: 'node-unhealthy', node: 'n2' }), 'twoUnhealthy');
+  t.equal(silenced({ alert: 'errors-high' }), 'errors visitors');
+  t.equal(silenced({ alert: 'node-unhealthy', node: 'n2' }), 'twoUnhealthy');
 });
 
 t.test("a silenced node doesn't hide that visitors get errors", async (t) => {

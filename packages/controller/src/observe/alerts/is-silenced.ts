@@ -8,15 +8,15 @@ function isOnly(name: string, names: readonly string[] = []): boolean {
   return names.length > 0 && names.every((one) => one === name);
 }
 
-function covers({ node, service, code }: SilenceTarget, condition: Condition): boolean {
+function covers({ node, service, alert }: SilenceTarget, condition: Condition): boolean {
   const { subject, nodes, backendNodes, services, notice } = condition;
   const isAbout = (kind: string, name: string) => subject.kind === kind && subject.name === name;
   const onNode = (name: string) =>
     isAbout('node', name) || isOnly(name, condition.code === 'backend-down' ? backendNodes : nodes);
-  if (code !== undefined && code !== condition.code && code !== notice?.code) return false;
+  if (alert !== undefined && alert !== condition.code && alert !== notice?.code) return false;
   if (service !== undefined && !isAbout('service', service) && !isOnly(service, services)) return false;
   if (node === undefined) return true;
-  return onNode(node) && ((service ?? code) !== undefined || !harmVisitors.includes(condition.code));
+  return onNode(node) && ((service ?? alert) !== undefined || !harmVisitors.includes(condition.code));
 }
 
 /** Whether one of the silences covers all that the condition is about. */

@@ -7,7 +7,7 @@ const reason = 'Work';
 
 function open() {
   const clock = { now: 0 };
-  const known = () => ({ node: ['n1', 'n2'], service: ['web', 'db'], code: ['node-down'] });
+  const known = () => ({ node: ['n1', 'n2'], service: ['web', 'db'], alert: ['node-down'] });
   const deps = { store: new MemoryStore(), known, now: () => clock.now };
   return { clock, deps, silences: new Silences(deps) };
 }
@@ -37,12 +37,12 @@ t.test('a caller with a scope sees and changes only what is wholly in it', async
   for (const target of [
     { node: 'n1' },
     { service: 'web' },
-    { code: 'node-down' },
+    { alert: 'node-down' },
     { node: 'n2', service: 'web' },
   ]) {
     await t.rejects(silences.add({ ...target, reason }, 'wim', scope), { code: 'permission_denied' });
     const { id } = await silences.add({ ...target, reason }, 'ann');
-    await t.rejects(silences.remove(id, scope), /no such silence/);
+    await t.rejects(silences.remove(id, scope), { code: 'permission_denied' });
   }
   const own = await silences.add({ node: 'n1', service: 'web', reason }, 'wim', scope);
   t.strictSame(silences.list(scope), [own]);

@@ -82,10 +82,11 @@ export class Silences {
     return silence;
   }
 
-  /** @throws ShoalError `silence-not-found` */
+  /** @throws ShoalError `silence-not-found`, `permission_denied` */
   async remove(id: string, scope?: ResolvedScope): Promise<SilenceView> {
-    const found = this.list(scope).find((silence) => silence.id === id);
+    const found = this.list().find((silence) => silence.id === id);
     if (!found) throw new ShoalError('silence-not-found', 'There is no such silence. It may have ended');
+    if (scope && !isWithin(found, scope)) throw outsideScope(scope.caller, 'this silence');
     await this.#write((present) => present.filter((silence) => silence !== found));
     return found;
   }
@@ -110,7 +111,7 @@ export class Silences {
       throw new ShoalError('input-invalid', 'A silence needs a node, a service or the code of an alert');
     for (const [kind, name] of given) {
       if (known[kind].includes(name)) continue;
-      const what = kind === 'code' ? 'No alert has the code' : `There is no ${kind}`;
+      const what = kind === 'alert' ? 'No alert has the code' : `There is no ${kind}`;
       const meant = maySuggest ? meantOrKnown(name, known[kind]) : '';
       throw new ShoalError('input-invalid', `${what} ${JSON.stringify(name)}${meant}`);
     }

@@ -68,7 +68,7 @@ t.test('invalid input is reported with its path, what was found and what was exp
   await refused('node.get', {}, `${wrong} node.get: missing key "name"`);
   await refused('status.get', [], `${wrong} status.get: expected a mapping, found an empty list`);
   await refused('token.create', { ttl: '31d' }, 'ttl: expected 1m to 30d, found 31d');
-  await refused('log.search', { since: 5, until: 4 }, 'since: expected a time before until (4), found 5');
+  await refused('log.search', { since: 5, until: 4 }, 'The period ends before it begins');
   const error: unknown = await dispatcher
     .call('token.create', { uses: 0 }, actor('admin'), signal)
     .catch((e) => e);

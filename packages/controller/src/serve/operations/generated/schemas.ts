@@ -6772,7 +6772,7 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
         maxLength: 253,
       },
       service: { type: 'string', description: 'The alerts about this service.', maxLength: 253 },
-      code: {
+      alert: {
         type: 'string',
         description: 'The alerts with this code, such as `disk-nearly-full`.',
         maxLength: 100,
@@ -12163,7 +12163,7 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
     },
   },
   'alert.silence': {
-    description: 'Needs at least one of `node`, `service` and `code`.',
+    description: 'Needs at least one of `node`, `service` and `alert`.',
     input: {
       type: 'object',
       properties: {
@@ -12174,7 +12174,7 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
           maxLength: 253,
         },
         service: { type: 'string', description: 'The alerts about this service.', maxLength: 253 },
-        code: {
+        alert: {
           type: 'string',
           description: 'The alerts with this code, such as `disk-nearly-full`.',
           maxLength: 100,
