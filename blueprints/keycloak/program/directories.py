@@ -113,9 +113,16 @@ def login_failure(admin: Admin, realm: str, settings: Settings) -> str | None:
 
 
 def put_provider(admin: Admin, realm: str, component: Settings, settings: Settings) -> str:
+    config = component.get("config", {})
     adds_people = directory_settings.text(settings["syncRegistrations"]) == "true"
-    if adds_people != (component.get("config", {}).get("syncRegistrations") == ["true"]):
-        let_people_edit_mail(admin, realm, not adds_people)
+    if adds_people != (config.get("syncRegistrations") == ["true"]):
+        # Applications trust the directory's addresses, so nobody may choose their own there.
+        editors = ["admin"] if adds_people else ["admin", "user"]
+        change_profile(admin, realm, "email", {"permissions": {"view": ["admin", "user"], "edit": editors}})
+    is_writable = settings.get("editMode") == "WRITABLE"
+    if is_writable != (config.get("editMode") == ["WRITABLE"] and config.get("enabled") == ["true"]):
+        # An entry needs no givenName. Keycloak would stop each login until its user has entered one.
+        change_profile(admin, realm, "firstName", {"required": None if is_writable else {"roles": ["user"]}})
     return put(admin, realm, component, settings)
 
 
@@ -148,14 +155,10 @@ def put_claims(admin: Admin, realm: str, claims: Iterable[str]) -> None:
             admin.call("POST", path, mapper, allowed=409)
 
 
-def let_people_edit_mail(admin: Admin, realm: str, is_allowed: bool) -> None:
-    """Applications trust the directory's addresses, so nobody may choose their own there."""
+def change_profile(admin: Admin, realm: str, name: str, change: Settings) -> None:
     profile: dict[str, Any] = admin.call("GET", f"/{realm}/users/profile")
-    for attribute in profile["attributes"]:
-        if attribute["name"] == "email":
-            editors = ["admin", "user"] if is_allowed else ["admin"]
-            attribute["permissions"] = {"view": ["admin", "user"], "edit": editors}
-    admin.call("PUT", f"/{realm}/users/profile", profile)
+    attributes = [one | change if one["name"] == name else one for one in profile["attributes"]]
+    admin.call("PUT", f"/{realm}/users/profile", profile | {"attributes": attributes})
 
 
 def problem(admin: Admin, realm: str, directory: Settings, urls: str) -> str | None:
