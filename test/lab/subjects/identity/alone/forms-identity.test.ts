@@ -254,7 +254,7 @@ async function singleSignOn(t: Test, { page, browser }: Scene): Promise<void> {
   await hands.press(field(page, 'Group of administrators'));
   await field(page, 'Group of administrators').fill('admins');
   await hands.press(button(page, 'Review…'));
-  await page.getByText('2 of 2 nodes checked, no problems found').waitFor();
+  await page.getByText('1 of 1 node checked, no problems found').waitFor();
   await hands.press(exactly(page, 'Apply'));
   await page
     .getByRole('dialog')
