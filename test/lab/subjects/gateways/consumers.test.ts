@@ -146,8 +146,15 @@ t.test('the plan names a small consumer whom a change would break', async (t) =>
     t.notMatch((await run('plan cluster.yaml', changes)).text, /since yesterday|called/);
   const report = await traffic.stop();
   t.equal(report.strictFailures, 0, describeLoad(report));
-  const { groups } = await cluster.ask<TrafficView>('traffic', '--by', 'consumer', '--limit', '30');
-  t.same(groups.map(({ name }) => name).sort(), names.toSorted());
+  // Agents send their figures every ten seconds.
+  const counted = await lab.waitFor(
+    async () => {
+      const { groups } = await cluster.ask<TrafficView>('traffic', '--by', 'consumer', '--limit', '30');
+      return groups.length >= names.length ? groups.map(({ name }) => name) : undefined;
+    },
+    { what: "all consumers' figures" },
+  );
+  t.same(counted.sort(), names.toSorted());
   t.ok((await cluster.ask<ConsumerView[]>('consumer', 'ls')).every(({ lastUsedAt }) => lastUsedAt !== null));
   t.comment(
     (
@@ -173,7 +180,11 @@ t.test('the gate undoes a release that fails only that consumer', async (t) => {
   for (const forSmall of [500, 404]) {
     const applied = await run('apply cluster.yaml', { forSmall });
     const { code, text } = applied.code === 0 ? await run('rollout watch --wait') : applied;
-    t.ok(code !== 0 && text.includes("small's GET api.example/reports/daily"), text.slice(-900));
+    // A few of its 500s can also exceed the limit for all requests, in the gate's first seconds.
+    const isFound =
+      text.includes("small's GET api.example/reports/daily") ||
+      (forSmall === 500 && text.includes('requests failed'));
+    t.ok(code !== 0 && isFound, text.slice(-900));
     await lab.waitFor(
       async () =>
         (await statusAt(lab.host('edge1'), keys.get('small'))) === 200 &&
