@@ -230,6 +230,7 @@ shoal console reset
 
 shoal settings show alerts > alerts.yaml # Save them for editing; secrets appear as { sealed: ID }
 shoal settings set alerts alerts.yaml
+shoal settings keycloak --realm staff --admin-group ops # Let that group log in as admins
 echo '{ folder: backups, every: 6h }' | shoal settings set backup -
 shoal settings reset sso # Turn single sign-on off
 shoal settings defaults

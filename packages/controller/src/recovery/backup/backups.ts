@@ -154,7 +154,8 @@ export class Backups {
   }
 
   /** Restores the newest backup into a scratch folder, and checks it. Never rejects. */
-  drill(): Promise<RestoreResultView> {
+  async drill(): Promise<RestoreResultView> {
+    if (this.#state.lastGoodAt === undefined) await this.runIfDue();
     return this.#runs.run(() => this.#drill().catch((error: unknown) => this.#drillFailed(error, null)));
   }
 
