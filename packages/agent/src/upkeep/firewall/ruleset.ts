@@ -217,8 +217,9 @@ function chainsText(chains: Chains): string {
     .join('');
 }
 
-function tableText(name: string, body: string): string {
-  return `table ${name}\nflush table ${name}\ntable ${name} {\n${body}}\n`;
+/** nft 0.9.8 crashes if a new table gets its sets after the flush. */
+function tableText(name: string, chains: Chains, sets = ''): string {
+  return `table ${name} {\n${sets}}\nflush table ${name}\ntable ${name} {\n${chainsText(chains)}}\n`;
 }
 
 /** It replaces all rules in one transaction, whether the table exists or not, and keeps what the sets have noted. */
@@ -235,8 +236,8 @@ export function rulesetOf(
   );
   const containers = identities.filter(({ macs }) => macs);
   const body = [
-    tableText(table, sets.join('') + chainsText(chainsOf(guards, identities, addresses))),
-    containers.length === 0 ? '' : tableText(bridgeTable, chainsText(bridgeChains(guards, containers))),
+    tableText(table, chainsOf(guards, identities, addresses), sets.join('')),
+    containers.length === 0 ? '' : tableText(bridgeTable, bridgeChains(guards, containers)),
   ].join('');
   const digest = sha256(body).slice(0, 16);
   const stamped = body.replace(`${isOpening} goto arriving`, `$& comment "${digest}"`);
