@@ -1,0 +1,1 @@
+setup: apply_shop Hello
