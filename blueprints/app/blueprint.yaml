@@ -412,7 +412,7 @@ steps:
     timeout: "{{ params.prepareTimeout }}"
     when: params.sharedBy != ''
   #include shared/backups/data-guard-steps.yaml unit="{{ unit }}"
-  #include shared/backups/off-site-steps.yaml user="account" paths="ownData | split: ' ' | concat: params.writablePaths | push: home" volumes="none" holdsBackups="false"
+  #include shared/backups/off-site-steps.yaml user="account" paths="ownData | split: ' ' | concat: params.writablePaths | push: home" folders="dataFolders | split: ' '" volumes="none" holdsBackups="false"
   #include shared/backups/data-record-step.yaml id="data"
   #include fragments/prepare-steps.yaml
   #include shared/backups/data-record-step.yaml id="new-data"

@@ -293,7 +293,7 @@ steps:
     }
   - { id: nftables, type: package, name: nftables, when: *debianBridge }
   #include shared/backups/data-guard-steps.yaml unit="shoal-container-{{ service.name }}.service"
-  #include shared/backups/off-site-steps.yaml user="''" paths="none" volumes="params.volumes" holdsBackups="false"
+  #include shared/backups/off-site-steps.yaml user="''" paths="none" folders="none" volumes="params.volumes" holdsBackups="false"
   #include shared/backups/data-record-step.yaml id="data"
   #include shared/backups/off-site-timer-steps.yaml
   - { id: run, type: service }

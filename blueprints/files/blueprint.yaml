@@ -243,7 +243,7 @@ steps:
     }
 
   #include shared/backups/drill-step.yaml
-  #include shared/backups/off-site-steps.yaml user="'shoal-files'" paths="none | push: params.backupDirectory" volumes="none" holdsBackups="true"
+  #include shared/backups/off-site-steps.yaml user="'shoal-files'" paths="none | push: params.backupDirectory" folders="none" volumes="none" holdsBackups="true"
   - id: folders
     type: exec
     check: ["{{ command }}", is-prepared]

@@ -427,7 +427,7 @@ steps:
       WantedBy=multi-user.target
 
   #include shared/backups/drill-step.yaml
-  #include shared/backups/off-site-steps.yaml user="''" paths="none | push: backups" volumes="none" holdsBackups="true"
+  #include shared/backups/off-site-steps.yaml user="''" paths="none | push: backups" folders="none" volumes="none" holdsBackups="true"
   - id: data
     type: exec
     check: ["{{ command }}", has-data]

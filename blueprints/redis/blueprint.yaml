@@ -395,7 +395,7 @@ steps:
       ]
 
   #include shared/backups/drill-step.yaml
-  #include shared/backups/off-site-steps.yaml user="'redis'" paths="none | push: backups" volumes="none" holdsBackups="true"
+  #include shared/backups/off-site-steps.yaml user="'redis'" paths="none | push: backups" folders="none" volumes="none" holdsBackups="true"
   - {
       id: join,
       type: exec,

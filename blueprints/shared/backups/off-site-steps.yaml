@@ -86,7 +86,7 @@
       "home": "/var/lib/shoal-off-site/{{ service.name }}",
       "local": "/var/backups/shoal-data/{{ service.name }}",
       "guard": "/etc/shoal-data/{{ service.name }}/guard",
-      "folders": {{ dataFolders | default: "" | split: " " | json }},
+      "folders": {{ <<folders>> | json }},
       "offSite": {{ params.offSite | json }},
       "user": {{ <<user>> | json }},
       "paths": {{ <<paths>> | json }},
