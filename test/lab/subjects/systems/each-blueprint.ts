@@ -1,4 +1,4 @@
-import type { RevisionDetail } from '@shoal/common';
+import type { NodeView, RevisionDetail } from '@shoal/common';
 import type { Test } from 'tap';
 import { stringify } from 'yaml';
 import { type Cluster, type ClusterOptions, createCluster } from '../../cluster/cluster.js';
@@ -97,6 +97,13 @@ export async function testBlueprints(
   step('they survive a reboot', async (t) => {
     await Promise.all(cluster.nodes.map((host) => host.reboot()));
     await assertAnswers(t, cluster, clients);
+    const areConnected = async () =>
+      (await cluster.ask<NodeView[]>('node', 'ls')).every(({ connected }) => connected);
+    await cluster.lab.waitFor(areConnected, {
+      what: 'the agents to connect',
+      timeoutMs: 120_000,
+      intervalMs: 1000,
+    });
     for (const host of cluster.nodes) {
       const { stdout } = await host.exec(
         `dpkg-query -Wf '\${Package} \${Version}\\n' ${programs} | grep ' .' | paste -sd,`,
