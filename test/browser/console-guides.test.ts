@@ -51,7 +51,7 @@ runStory(
 async function settings(t: Test, { page }: Story): Promise<void> {
   await goTo(page, 'Blueprints');
   const menu = page.getByRole('navigation', { name: 'Settings' });
-  t.same([await menu.getByRole('list').count(), await menu.getByRole('link').count()], [5, 17]);
+  t.same([await menu.getByRole('list').count(), await menu.getByRole('link').count()], [5, 18]);
   await page.setViewportSize({ width: 390, height: 800 });
   t.equal(await menu.getByRole('link').count(), 0);
   await button(page, 'All settings').click();
