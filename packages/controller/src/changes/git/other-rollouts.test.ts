@@ -186,10 +186,12 @@ t.test('a refused release stays as it is while other commits are applied', { ski
   await awaitsPromotion(controller, 2);
   await driver.request({ what: 'abort', keep: true }, admin);
   await ended(controller, 2);
-  await queue.run(async () => {
-    for (const state of rollouts.current)
-      await rollouts.put({ state: { ...state, migrated: ['web'] }, targets: [] });
-  });
+  const mark = (migrated: string[]) =>
+    queue.run(async () => {
+      for (const state of rollouts.current)
+        await rollouts.put({ state: { ...state, migrated }, targets: [] });
+    });
+  await mark(['web']);
   for (const api of ['a2', 'a3']) {
     await push('w2', api);
     t.has(await settled(controller), {
@@ -199,6 +201,8 @@ t.test('a refused release stays as it is while other commits are applied', { ski
     });
     t.same(running(), [`${api},w2`, `${api},w1`]);
   }
+  // This blueprint has no releases, so w3 would count as the version from before the migration.
+  await mark([]);
   await push('w3', 'a3');
   t.has(await settled(controller), { waiting: null });
   t.same(running(), ['a3,w3', 'a3,w3']);
