@@ -68,7 +68,7 @@ async function forgetDriftedFiles(service: string, state: StateFile): Promise<vo
 }
 
 /**
- * Call this before a rollback. A process that started during the attempt, after a crash or a power cut, may have read
+ * Call this before a rollback, and when its files are back. A process that started during the attempt, after a crash or a power cut, may have read
  * the files that were already replaced. Resolves with whether that is so.
  */
 export async function forgetIfRestarted(

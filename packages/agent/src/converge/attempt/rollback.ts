@@ -147,10 +147,15 @@ export class Rollback {
     this.#attempt.progress.event(service, step, 'failed', text);
   }
 
+  async #noteRestart(old: ServiceInForce): Promise<void> {
+    const { journal, host } = this.#attempt;
+    if (await forgetIfRestarted(old, journal, host).catch(() => false)) this.#restarted.add(old.name);
+  }
+
   async #guard(old: ServiceInForce): Promise<void> {
-    const { journal, host, progress, rendering } = this.#attempt;
+    const { host, progress, rendering } = this.#attempt;
     const { name } = old;
-    if (await forgetIfRestarted(old, journal, host).catch(() => false)) this.#restarted.add(name);
+    await this.#noteRestart(old);
     // The version that runs now has to hand over, so the command is its own.
     const running = rendering.current?.services.find((one) => one.name === name) ?? old;
     const { handOver: _, ...oldDrain } = old.drain ?? inPlace;
@@ -179,6 +184,8 @@ export class Rollback {
   }
 
   async #restore(old: ServiceInForce): Promise<void> {
+    // systemd may have restarted a crashing process while only some of its files were back.
+    await this.#noteRestart(old);
     const action = await restoreProcess(old, this.#attempt, this.#restarted.has(old.name));
     this.#attempt.progress.event(old.name, 'service', 'undone', restoreWords(action));
     if (action === 'stop') return;
