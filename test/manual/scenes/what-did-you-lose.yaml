@@ -1,0 +1,3 @@
+setup: |
+  apply_shop Hello
+  shoal backup drill --controller
