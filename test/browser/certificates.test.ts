@@ -31,6 +31,7 @@ else {
       ['files are imported, after an error that names what is missing', imported],
       ['an ACME order is corrected, followed, renewed and restored', ordered],
       ['the list shows expiry and use, and a notice leads to the certificate', listed],
+      ['a certificate that was added or replaced elsewhere stays', outdated],
       ['a certificate in use is removed only after a confirmation', removed],
       ['exactly the keys that Chromium refuses get a warning', warned],
     ],
@@ -129,6 +130,29 @@ async function listed(t: Test, story: Story): Promise<void> {
   await page.getByRole('main').locator('a[href="/certificates/shop"]').first().click();
   await table(page, 'The certificate on each node').getByText('up to date').waitFor();
   await checkLooks(t, page, 'certificate');
+}
+
+async function outdated(t: Test, story: Story): Promise<void> {
+  const { page } = story;
+  const issue = (host: string) => post(story, '/certificates/mail/issue', { hosts: [host] });
+  const dialog = await add(page, 'Cluster CA', 'mail');
+  await dialog.getByLabel('Host names').fill('mine.internal');
+  await issue('theirs.internal');
+  await page.locator('td', { hasText: 'theirs.internal' }).waitFor();
+  await press(dialog, 'Issue');
+  await dialog.getByText('The certificate mail was added meanwhile').waitFor();
+  await press(dialog, 'Show the current state');
+  await section(page, 'mail').click();
+  await button(page, 'Remove…').click();
+  await issue('newer.internal');
+  await page.getByText('newer.internal').first().waitFor();
+  await press(dialog, 'Remove');
+  await dialog.getByText('The certificate mail was changed meanwhile').waitFor();
+  await checkLooks(t, page, 'certificate-outdated');
+  await press(dialog, 'Show the current state');
+  await goTo(page, 'Certificates');
+  await section(page, 'shop').click();
+  await heading(page, 'shop expiring').waitFor();
 }
 
 async function removed(t: Test, { page }: Story): Promise<void> {

@@ -2,6 +2,11 @@ import { type LogLine, type NodeView, rates, type StatSeries } from '@shoal/comm
 import { test } from 'tap';
 import { loadLogic } from './console-logic.js';
 
+interface Known {
+  readonly rollouts: ReadonlyMap<number, object>;
+  readonly nodes: ReadonlyMap<string, object>;
+}
+
 /** The tested functions: requests, events and their effect on the state. */
 interface Logic {
   placeInput(http: string, input: object): { method: string; path: string; body: object | undefined };
@@ -10,6 +15,9 @@ interface Logic {
   collapsed(text: string): { start: string; rest: string } | undefined;
   severity(line: LogLine): string | undefined;
   chartGroups(series: readonly StatSeries[]): readonly { title: string; minScale: number }[];
+  cluster: { get(): Known; update(change: (state: Known) => object): void };
+  updateRollout(request: Promise<object>): Promise<void>;
+  updateNode(request: Promise<object>): Promise<void>;
   applyEvents(state: object, events: readonly object[]): { nodes: ReadonlyMap<string, NodeView> };
   applyEvent(
     state: object,
@@ -177,6 +185,43 @@ test('events that arrive together are applied in order', async (t) => {
   const after = logic.applyEvents({ nodes }, [...events, { type: 'node-removed', name: 'b' }]);
   t.same([...after.nodes.keys()], ['old', 'a', 'c']);
   t.equal(nodes.size, 1, 'the previous state is unchanged');
+});
+
+test('an answer is stored, unless an event about the same thing has overtaken it', async (t) => {
+  const { cluster, applyEvent, updateRollout, updateNode } = logic;
+  const receive = (event: object) => cluster.update((state) => applyEvent(state, event));
+  const subjects = [
+    {
+      type: 'rollout',
+      id: { revision: 4 },
+      other: { revision: 5 },
+      update: updateRollout,
+      read: () => cluster.get().rollouts.get(4),
+    },
+    {
+      type: 'node',
+      id: { name: 'a' },
+      other: { name: 'b' },
+      update: updateNode,
+      read: () => cluster.get().nodes.get('a'),
+    },
+  ];
+  for (const { type, id, other, update, read } of subjects) {
+    const answerAfter = async (event: object) => {
+      const { promise, resolve } = Promise.withResolvers<object>();
+      const stored = update(promise);
+      receive({ type, [type]: event });
+      resolve({ ...id, status: 'running' });
+      await stored;
+      return read();
+    };
+    t.match(
+      await answerAfter({ ...id, status: 'succeeded' }),
+      { status: 'succeeded' },
+      `a newer ${type} stays`,
+    );
+    t.match(await answerAfter(other), { status: 'running' }, `another ${type} doesn't matter`);
+  }
 });
 
 test('a license event replaces the license and its warnings', async (t) => {

@@ -18,6 +18,7 @@ runStory(
     ['a receiver is added, tested, changed and removed', receivers],
     ['alerts are silenced, and that is ended', silences],
     ['backups are scheduled, and their key is saved', backups],
+    ['a schedule that was changed elsewhere is shown, and not overwritten', outdatedSchedule],
     ['single sign-on is set up, and keeps what the form lacks', singleSignOn],
     ['a signing key is rotated and scheduled, and old public keys are exported', signingKeys],
     ['the gossip key is rotated; controllers and packages are listed', others],
@@ -135,6 +136,22 @@ async function backups(t: Test, { page }: Story): Promise<void> {
   await button(page, 'Schedule backups').click();
   await submit(page);
   await button(page, /^Turn off/).waitFor();
+}
+
+async function outdatedSchedule(t: Test, story: Story): Promise<void> {
+  const { page } = story;
+  await post(story, '/settings/backup', { settings: { every: '8h' } });
+  await button(page, 'Change the schedule').click();
+  await fill(page, 'Interval', '2h');
+  await press(page, 'Save');
+  await page.getByText('has changed these settings meanwhile').waitFor();
+  await checkLooks(t, page, 'backups-outdated');
+  await submit(page, 'Show the current state');
+  await region(page, 'Schedule').getByText('8h').waitFor();
+  await button(page, 'Change the schedule').click();
+  await fill(page, 'Interval', '2h');
+  await submit(page);
+  await region(page, 'Schedule').getByText('2h').waitFor();
 }
 
 async function singleSignOn(t: Test, story: Story): Promise<void> {

@@ -1,6 +1,6 @@
 import type { Test } from 'tap';
 import { checkLooks } from './looks.js';
-import { button, goTo, heading, names, runStory, type Story, serve, spec } from './story.js';
+import { button, goTo, heading, names, rollOut, runStory, type Story, serve, spec } from './story.js';
 
 const counted = (count: number): string => spec('ahoy').replace('nodes: all', `count: ${count}`);
 
@@ -9,6 +9,7 @@ runStory(
   [
     ['the plan says where instances stop, and why', plan],
     ["the service's page changes the count", scale],
+    ["a count that was changed elsewhere isn't overwritten", outdated],
   ],
   (story) => serve(story, names, counted(3)),
 );
@@ -39,4 +40,20 @@ async function scale(t: Test, { page, cluster }: Story): Promise<void> {
   await heading(page, /^Rollout of revision 2 succeeded/).waitFor();
   t.equal(await cluster.ask(2), 'ahoy');
   await t.rejects(cluster.ask(3), 'the third instance has stopped');
+}
+
+async function outdated(t: Test, story: Story): Promise<void> {
+  const { page, cluster } = story;
+  const dialog = page.getByRole('dialog');
+  await page.goto(`${cluster.url}/services/web`);
+  await button(page, 'Scale…').click();
+  await dialog.getByLabel('Instances').fill('1');
+  await rollOut(story, { spec: counted(3) });
+  await dialog.getByRole('button', { name: 'Scale', exact: true }).click();
+  await dialog.getByText('Revision 3 has changed web meanwhile').waitFor();
+  await checkLooks(t, page, 'service-scale-outdated');
+  await button(page, 'Show the current state').click();
+  await button(page, 'Scale…').click();
+  await dialog.getByText('Now: 3.').waitFor();
+  t.equal(await cluster.ask(3), 'ahoy');
 }

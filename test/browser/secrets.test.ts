@@ -112,7 +112,7 @@ rollout: { gate: { observe: 0s } }
   await dialog.getByLabel('Replace it').check();
   await post('/secrets/greeting', { value: 'from elsewhere' });
   await set.click();
-  await dialog.getByText('greeting was set meanwhile').waitFor();
+  await dialog.getByText('greeting was changed meanwhile').waitFor();
   await Promise.all([page.waitForResponse(/\/secrets$/), button(page, 'Show the current state').click()]);
   await row.getByText('new value pending').waitFor();
   await row.getByRole('button', { name: /^New value/ }).click();

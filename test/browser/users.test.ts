@@ -106,11 +106,13 @@ async function manage(t: Test, story: Story): Promise<void> {
   await page.getByText('is the last admin').waitFor();
   await checkLooks(t, page, 'user-manage');
   await button(page, 'Cancel').click();
+  await button(page, `Change role of ${name}`).click();
   await post(story, `/users/${encodeURIComponent(name)}/role`, {
     role: 'viewer',
     scope: { services: ['shop'] },
   });
-  await button(page, `Change role of ${name}`).click();
+  // The list follows by itself, but the open form keeps its base.
+  await page.locator('td', { hasText: 'service shop' }).waitFor();
   await submit(page);
   await dialog(page).getByText('has become viewer').waitFor();
   await checkLooks(t, page, 'user-conflict');

@@ -14,6 +14,7 @@ export * from './api/only-reads.js';
 export type { MigrationOptions, WayBackOptions } from './api/operations/inputs.js';
 export type { StreamRequest, StreamResponse } from './api/operations/streams.js';
 export type * from './api/operations.js';
+export * from './api/outdated.js';
 export * from './api/retry-text.js';
 export * from './api/rollout-status.js';
 export * from './api/scope.js';

@@ -65,8 +65,9 @@ function Renamed({
 /** Asks for the address that a node should announce. */
 export function ReaddressNode({ node, onClose }: { node: NodeView; onClose: () => void }): JSX.Element {
   const [address, setAddress] = useState(node.chosenAddress ?? '');
+  const [basedOn] = useState(node.chosenAddress ?? 'auto');
   const submit = async () => {
-    await call('node.readdress', { name: node.name, address: address.trim() || 'auto' });
+    await call('node.readdress', { name: node.name, address: address.trim() || 'auto', basedOn });
     onClose();
   };
   return (

@@ -3,10 +3,8 @@ import { rightsText } from '@shoal/common/words';
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import { call } from '../data/api/operations.js';
-import { useQuery } from '../data/lib/use-query.js';
-import { clock } from '../data/state/clock.js';
+import { listsEveryMs, usePoll } from '../data/lib/use-poll.js';
 import type { PageProps } from '../data/state/session.js';
-import { useStore } from '../data/state/store.js';
 import {
   CreateApiToken,
   ResumeApiToken,
@@ -25,8 +23,7 @@ type Open =
 
 /** Lists, creates, rotates, resumes and revokes API tokens. */
 export function ApiTokensPage(_: PageProps): JSX.Element {
-  const tick = useStore(clock, (now) => Math.floor(now / 30_000));
-  const query = useQuery((signal) => call('api-token.list', {}, signal), [tick]);
+  const query = usePoll((signal) => call('api-token.list', {}, signal), listsEveryMs, []);
   const [open, setOpen] = useState<Open>();
   const close = () => {
     setOpen(undefined);

@@ -3,7 +3,7 @@ import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import { UploadBlueprint } from '../changes/blueprints/upload-blueprint.js';
 import { call } from '../data/api/operations.js';
-import { useQuery } from '../data/lib/use-query.js';
+import { listsEveryMs, usePoll } from '../data/lib/use-poll.js';
 import { cluster } from '../data/state/cluster.js';
 import { may } from '../data/state/roles.js';
 import { blueprintPath } from '../data/state/router.js';
@@ -18,7 +18,9 @@ import { type Column, Table } from '../ui/table.js';
 /** All versions of all blueprints. */
 export function BlueprintsPage({ user }: PageProps): JSX.Element {
   const changes = useStore(cluster, (state) => state.revisionEvents);
-  const { data, error, reload } = useQuery((signal) => call('blueprint.list', {}, signal), [changes]);
+  const { data, error, reload } = usePoll((signal) => call('blueprint.list', {}, signal), listsEveryMs, [
+    changes,
+  ]);
   const [uploading, setUploading] = useState(false);
   const [added, setAdded] = useState<AddedBlueprint>();
   const close = (result?: AddedBlueprint) => {

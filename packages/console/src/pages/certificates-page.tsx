@@ -42,9 +42,7 @@ export function CertificatesPage({ user }: PageProps): JSX.Element {
       {error !== undefined && <ErrorNotice error={error} />}
       {data === undefined && error === undefined && <Loading what="the certificates" />}
       {data !== undefined && <Certificates certificates={data.certificates} />}
-      {isAdding && (
-        <AddCertificate taken={data?.certificates.map(({ name }) => name) ?? []} onClose={close} />
-      )}
+      {isAdding && data !== undefined && <AddCertificate taken={data.certificates} onClose={close} />}
     </Page>
   );
 }

@@ -2,7 +2,7 @@ import type { ImageView, PackageView } from '@shoal/common';
 import type { JSX } from 'preact';
 import { call } from '../data/api/operations.js';
 import { formatBytes } from '../data/lib/format.js';
-import { useQuery } from '../data/lib/use-query.js';
+import { listsEveryMs, usePoll } from '../data/lib/use-poll.js';
 import type { PageProps } from '../data/state/session.js';
 import { Page, Section } from '../ui/page.js';
 import { QueryResult } from '../ui/query-result.js';
@@ -32,7 +32,7 @@ const imageColumns: readonly Column<ImageView>[] = [
 
 /** What the controller serves to hosts without internet access. */
 export function PackagesPage({ user }: PageProps): JSX.Element {
-  const query = useQuery((signal) => call('package.list', {}, signal), []);
+  const query = usePoll((signal) => call('package.list', {}, signal), listsEveryMs, []);
   return (
     <Page title="Packages and images">
       <p class="lead muted">
@@ -61,7 +61,7 @@ export function PackagesPage({ user }: PageProps): JSX.Element {
 }
 
 function Images(): JSX.Element {
-  const query = useQuery((signal) => call('image.list', {}, signal), []);
+  const query = usePoll((signal) => call('image.list', {}, signal), listsEveryMs, []);
   return (
     <Section title="Container images" class="maintenance">
       <QueryResult query={query} what="the images">

@@ -3,6 +3,7 @@ import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import { call } from '../data/api/operations.js';
 import { count } from '../data/lib/format.js';
+import { listsEveryMs, usePoll } from '../data/lib/use-poll.js';
 import { useQuery } from '../data/lib/use-query.js';
 import { cluster } from '../data/state/cluster.js';
 import { may } from '../data/state/roles.js';
@@ -28,7 +29,7 @@ type OpenDialog =
 /** Lists, sets and removes secrets. Their values are never shown. */
 export function SecretsPage({ user }: PageProps): JSX.Element {
   const changes = useStore(cluster, (state) => state.revisionEvents);
-  const query = useQuery((signal) => call('secret.list', {}, signal), [changes]);
+  const query = usePoll((signal) => call('secret.list', {}, signal), listsEveryMs, [changes]);
   const followsGit = useStore(cluster, (state) => state.status?.git !== undefined);
   const [dialog, setDialog] = useState<OpenDialog>();
   const maySet = may(user.role, 'operator');

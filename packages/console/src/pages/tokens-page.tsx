@@ -3,10 +3,8 @@ import { tokenPurpose } from '@shoal/common/words';
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import { call } from '../data/api/operations.js';
-import { useQuery } from '../data/lib/use-query.js';
-import { clock } from '../data/state/clock.js';
+import { listsEveryMs, usePoll } from '../data/lib/use-poll.js';
 import type { PageProps } from '../data/state/session.js';
-import { useStore } from '../data/state/store.js';
 import { NewToken } from '../nodes/new-token.js';
 import { Page } from '../ui/page.js';
 import { QueryResult } from '../ui/query-result.js';
@@ -18,8 +16,7 @@ import { Time } from '../ui/text.js';
 
 /** Lists, creates and revokes join tokens. */
 export function TokensPage(_: PageProps): JSX.Element {
-  const minute = useStore(clock, (now) => Math.floor(now / 30_000));
-  const query = useQuery((signal) => call('token.list', {}, signal), [minute]);
+  const query = usePoll((signal) => call('token.list', {}, signal), listsEveryMs, []);
   const [creating, setCreating] = useState(false);
   const [revoking, setRevoking] = useState<TokenView>();
   const close = () => {

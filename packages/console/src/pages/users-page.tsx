@@ -4,7 +4,7 @@ import { loginText } from '@shoal/common/words';
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import { call } from '../data/api/operations.js';
-import { useQuery } from '../data/lib/use-query.js';
+import { listsEveryMs, usePoll } from '../data/lib/use-poll.js';
 import { type PageProps, refreshSession } from '../data/state/session.js';
 import { UserActions } from '../people/users/user-actions.js';
 import { ChangeRole, InviteUser } from '../people/users/user-dialogs.js';
@@ -60,7 +60,7 @@ const columns = (open: (dialog: OpenDialog) => void): readonly Column<UserView>[
 
 /** Lists, invites and changes users. */
 export function UsersPage({ user: self }: PageProps): JSX.Element {
-  const query = useQuery((signal) => call('user.list', {}, signal), []);
+  const query = usePoll((signal) => call('user.list', {}, signal), listsEveryMs, []);
   const [dialog, setDialog] = useState<OpenDialog>();
   const isSelf = dialog !== undefined && 'user' in dialog && dialog.user.name === self.name;
   const close = () => {

@@ -1,8 +1,7 @@
 import type { ComponentChildren, JSX } from 'preact';
-import { reloadQueries } from '../data/lib/use-query.js';
 import { useRequest } from '../data/lib/use-request.js';
 import { Dialog, DialogActions } from './dialog.js';
-import { ErrorNotice } from './notice.js';
+import { DialogError } from './dialog-error.js';
 
 interface FormDialogProps {
   readonly title: string;
@@ -15,9 +14,6 @@ interface FormDialogProps {
   readonly onClose: () => void;
   readonly children: ComponentChildren;
 }
-
-/** The reasons for which the controller refuses an outdated `basedOn`. */
-const outdated: readonly string[] = ['changed-meanwhile', 'setting-changed'];
 
 /** A form in a dialog. It shows the error if `submit` fails. */
 export function FormDialog({
@@ -34,23 +30,11 @@ export function FormDialog({
     event.preventDefault();
     void run(submit);
   };
-  const showCurrent = () => {
-    onClose();
-    reloadQueries();
-  };
   return (
     <Dialog title={title} onClose={onClose} closable={!busy}>
       <form class="form" onSubmit={onSubmit}>
         {children}
-        {error !== undefined && (
-          <ErrorNotice error={error}>
-            {outdated.includes(error.reason ?? '') && (
-              <button type="button" class="button small" onClick={showCurrent}>
-                Show the current state
-              </button>
-            )}
-          </ErrorNotice>
-        )}
+        {error !== undefined && <DialogError error={error} onClose={onClose} />}
         <DialogActions busy={busy} disabled={disabled} onCancel={onClose}>
           {busy ? busyAction : action}
         </DialogActions>

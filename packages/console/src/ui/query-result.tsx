@@ -4,7 +4,7 @@ import { ErrorNotice } from './notice.js';
 import { Loading } from './page.js';
 
 interface QueryResultProps<T> {
-  readonly query: Query<T>;
+  readonly query: Pick<Query<T>, 'data' | 'error'>;
   /** What is loaded, for example `the secrets`. */
   readonly what: string;
   readonly children: (data: T) => ComponentChildren;

@@ -1,7 +1,7 @@
 import type { ComponentChildren, JSX } from 'preact';
 import { type RequestState, useRequest } from '../data/lib/use-request.js';
 import { Dialog, DialogActions } from './dialog.js';
-import { ErrorNotice } from './notice.js';
+import { DialogError } from './dialog-error.js';
 
 interface RemovalDialogProps {
   readonly title: string;
@@ -32,7 +32,7 @@ export function RemovalDialog({
   return (
     <Dialog title={title} onClose={onClose} closable={!busy}>
       {children}
-      {error !== undefined && <ErrorNotice error={error} />}
+      {error !== undefined && <DialogError error={error} onClose={onClose} />}
       <DialogActions
         danger
         busy={busy}

@@ -9,9 +9,10 @@ import { useRequest } from '../data/lib/use-request.js';
 import { readNewestRevision } from '../data/state/cluster.js';
 import { navigate } from '../data/state/router.js';
 import { Dialog, DialogActions } from './dialog.js';
+import { DialogError } from './dialog-error.js';
 import { DrainedNodes } from './drained-nodes.js';
 import { LostRules } from './lost-rules.js';
-import { ErrorNotice, Notice } from './notice.js';
+import { Notice } from './notice.js';
 import { PausesGit } from './pauses-git.js';
 import { ReasonField } from './reason-field.js';
 import { RevisionDifference } from './revision-difference.js';
@@ -63,7 +64,7 @@ export function RestoreRevision(props: RestoreRevisionProps): JSX.Element {
         const input = {
           revision,
           // Other services may change meanwhile.
-          ...(services ? { settings } : { basedOn }),
+          ...(services ? { settings, unchangedSince: basedOn } : { basedOn }),
           ...(services?.length ? { services } : {}),
           ...(reason === '' ? {} : { reason }),
           ...(strategy === undefined ? {} : { strategy }),
@@ -109,7 +110,7 @@ export function RestoreRevision(props: RestoreRevisionProps): JSX.Element {
         <RevisionDifference from={basedOn} to={revision} services={services} />
         <PausesGit />
         <DrainedNodes />
-        {error !== undefined && <ErrorNotice error={error} />}
+        {error !== undefined && <DialogError error={error} onClose={onClose} />}
         {wayBack.checkbox}
         {unchanged && <p role="status">The cluster already runs this. Nothing was committed.</p>}
         <StrategyField

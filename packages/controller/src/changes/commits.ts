@@ -6,6 +6,7 @@ import {
   contentHash,
   type Logger,
   type Loss,
+  listed,
   type Placement,
   type RevisionCommit,
   type RolloutPolicy,
@@ -16,6 +17,7 @@ import {
   uploadUses,
 } from '@shoal/common';
 import { type Actor, byController } from '../base/callers/actor.js';
+import { changedMeanwhile } from '../base/store/changed-meanwhile.js';
 import { putJson } from '../base/store/json.js';
 import { keys } from '../base/store/keys.js';
 import { allStaged } from '../base/store/staged.js';
@@ -59,7 +61,7 @@ export interface CommitsDeps {
   readonly scopes: Pick<Scopes, 'admit' | 'checkOwned'>;
   readonly revisions: Pick<Revisions, 'record' | 'list'>;
   readonly manifests: Pick<Manifests, 'content' | 'parsed' | 'compiled'>;
-  readonly rollouts: Pick<Rollouts, 'versions' | 'commit'>;
+  readonly rollouts: Pick<Rollouts, 'versions' | 'commit' | 'lastChange'>;
   readonly keySetStore: Pick<KeySetStore, 'stage'>;
   readonly nodes: NetworkNodes;
   readonly logger: Logger;
@@ -85,6 +87,8 @@ export interface Change extends SpecText, Reach {
   readonly placement?: Placement | undefined;
   readonly reason: string;
   readonly basedOn?: number;
+  /** See `CommitOptions`. */
+  readonly unchangedSince?: number;
   /** The author accepts its losses. */
   readonly confirmed?: boolean;
   /** The author accepts that it reverts changes of others. */
@@ -141,6 +145,7 @@ export class Commits {
       ? { owned: [], only: [], warnings: [] }
       : await this.#deps.resolver.ownership(decided, actor.scope, input);
     await this.#deps.scopes.checkOwned(asWritten(decided), owned, actor);
+    await this.#checkUnchanged(input.unchangedSince, owned);
     const uploads = [...new Set(uploadUses(content).flatMap(({ sha256 }) => sha256 ?? []))];
     const { sent = input.spec } = input;
     const record: Omit<RevisionRecord, 'summary'> = {
@@ -303,6 +308,15 @@ export class Commits {
         hint: `Check what they changed (shoal revision diff ${basedOn} ${latest}), add your change to it, and apply again.`,
       },
     );
+  }
+
+  /** @throws ShoalError `changed-meanwhile` if a revision after `since` has changed one of these units */
+  async #checkUnchanged(since: number | undefined, units: readonly string[]): Promise<void> {
+    const last = since === undefined ? undefined : await this.#deps.rollouts.lastChange(units, since);
+    if (last === undefined) return;
+    const services = last.services.filter((name) => units.includes(name));
+    const what = services.length === 0 ? "the cluster's settings" : listed(services, 3);
+    throw changedMeanwhile(`Revision ${last.revision} has changed ${what}`);
   }
 
   /**

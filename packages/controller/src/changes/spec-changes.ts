@@ -89,6 +89,7 @@ export class SpecChanges {
         | 'audited'
         | 'reason'
         | 'basedOn'
+        | 'unchangedSince'
         | 'confirmed'
         | 'allowReverts'
         | 'strategy'

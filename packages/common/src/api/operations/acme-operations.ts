@@ -1,4 +1,5 @@
 import type { AcmeProgress } from '../../model/certificates/acme-views.js';
+import type { VersionBase } from './inputs.js';
 
 /** @pattern {@link secretNamePattern} @expected {@link secretNameExpected} */
 type Name = string;
@@ -10,7 +11,7 @@ type Text = string;
 export interface AcmeOperations {
   /** Starts the order. It replaces a certificate of that name only if it succeeds. */
   'certificate.order': {
-    input: {
+    input: VersionBase & {
       name: Name;
       /** Host names. Wildcards need `dnsProvider`. @minItems 1 @maxItems 100 */
       hosts: readonly Text[];

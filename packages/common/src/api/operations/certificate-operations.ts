@@ -1,6 +1,6 @@
 import type { Integer } from '../../base/numbers.js';
 import type { CertificateFile, CertificateView } from '../../model/certificates/certificate-views.js';
-import type { NoInput } from './inputs.js';
+import type { NoInput, VersionBase } from './inputs.js';
 
 /** @pattern {@link secretNamePattern} @expected a certificate name: 1 to 63 characters from a-z, 0-9, '-', '.' and '_', starting with a letter or digit */
 export type CertificateName = string;
@@ -24,7 +24,7 @@ export interface CertificateOperations {
   };
   /** If the name exists, this is its new version. Nodes receive it without a new revision. */
   'certificate.add': {
-    input: {
+    input: VersionBase & {
       name: CertificateName;
       /** The certificate, its issuers and its key, in any order: 1 MiB together. @minItems 1 @maxItems 200 */
       files: readonly CertificateFile[];
@@ -37,7 +37,7 @@ export interface CertificateOperations {
   };
   /** Each node that uses it gets its own certificate from the cluster's CA, and renews it. */
   'certificate.issue': {
-    input: {
+    input: VersionBase & {
       name: CertificateName;
       /** Host names and IP addresses, besides each node's own. @maxItems 100 */
       hosts: readonly Host[];
@@ -48,7 +48,7 @@ export interface CertificateOperations {
   };
   /** Fails with `failed_precondition` for an imported certificate, unless `previous` is set. */
   'certificate.renew': {
-    input: {
+    input: VersionBase & {
       name: CertificateName;
       /** Restore the previous version instead. */
       previous?: boolean;
@@ -57,7 +57,7 @@ export interface CertificateOperations {
   };
   /** Fails with `failed_precondition` if a service uses the certificate, unless `force` is set. */
   'certificate.remove': {
-    input: {
+    input: VersionBase & {
       name: CertificateName;
       /** Remove it even if it is in use. */
       force?: boolean;

@@ -21,6 +21,12 @@ export type ListLimit = {
   limit?: Integer;
 };
 
+/** The base of a change to a secret or a certificate. */
+export type VersionBase = {
+  /** The `version` that the change is based on, or `none` for a new name. If it has another by now, the request is refused. @maxLength 100 */
+  basedOn?: string;
+};
+
 /** How a new revision is committed and rolled out. */
 export type CommitOptions = {
   /** Why the change is made, for later readers. @maxLength 1000 @default "" */
@@ -31,6 +37,11 @@ export type CommitOptions = {
    * @minimum 0
    */
   basedOn?: Integer;
+  /**
+   * Like `basedOn`, but the request is only refused if a later revision has changed one of the services that it changes.
+   * @minimum 0
+   */
+  unchangedSince?: Integer;
   /** Use this strategy instead of the one in the spec. The spec stays as it is. */
   strategy?: RolloutStrategy;
 };

@@ -22,6 +22,8 @@ export interface NameOperations {
        * @maxLength 100
        */
       address: string;
+      /** The node's `chosenAddress`, or `auto` without one. If it has another by now, the request is refused. @maxLength 100 */
+      basedOn?: string;
     };
     output: {
       name: string;

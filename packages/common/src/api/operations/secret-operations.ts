@@ -1,6 +1,6 @@
 import type { Integer } from '../../base/numbers.js';
 import type { SecretView } from '../views/cluster-views.js';
-import type { NoInput } from './inputs.js';
+import type { NoInput, VersionBase } from './inputs.js';
 
 /** @pattern {@link secretNamePattern} @expected {@link secretNameExpected} */
 type SecretName = string;
@@ -9,12 +9,10 @@ type SecretName = string;
 export interface SecretOperations {
   /** Nodes that use the secret receive the value with the next revision. Setting the same value changes nothing. */
   'secret.set': {
-    input: {
+    input: VersionBase & {
       name: SecretName;
       /** Text of 4 characters to 512 KiB. @writeOnly */
       value: string;
-      /** The `version` that it replaces, or `none` for a new secret. If it has another by now, the request is refused. @maxLength 100 */
-      basedOn?: string;
     };
     output: SecretView;
   };
@@ -28,7 +26,7 @@ export interface SecretOperations {
   'secret.list': { input: NoInput; output: { secrets: readonly SecretView[] } };
   /** Fails with `failed_precondition` if the newest revision uses the secret, unless `force` is set. */
   'secret.remove': {
-    input: {
+    input: VersionBase & {
       name: SecretName;
       /** Remove it even if it is in use. */
       force?: boolean;

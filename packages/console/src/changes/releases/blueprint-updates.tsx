@@ -9,6 +9,7 @@ import { may } from '../../data/state/roles.js';
 import { navigate } from '../../data/state/router.js';
 import { useRights } from '../../data/state/session.js';
 import { useStore } from '../../data/state/store.js';
+import { useBaseRevision } from '../../data/state/use-base-revision.js';
 import { Checkbox } from '../../ui/checkbox.js';
 import { FormDialog } from '../../ui/form-dialog.js';
 import { QueryResult } from '../../ui/query-result.js';
@@ -83,6 +84,7 @@ function UpdateDialog({
       ]),
     [],
   );
+  const base = useBaseRevision();
   const [backup, setBackup] = useState(true);
   const databases = (query.data?.[0].updates ?? [])
     .filter(({ needsBackup }) => needsBackup)
@@ -90,7 +92,9 @@ function UpdateDialog({
   const losses = (query.data?.[1].losses ?? []).map(({ text }) => text);
   const submit = async () => {
     const confirmed = losses.length > 0;
-    navigate(`/rollouts/${(await call('release.update', { services, backup, confirmed })).revision}`);
+    navigate(
+      `/rollouts/${(await call('release.update', { services, backup, confirmed, ...base })).revision}`,
+    );
   };
   return (
     <FormDialog

@@ -4,6 +4,7 @@ import { call } from '../../data/api/operations.js';
 import { useQuery } from '../../data/lib/use-query.js';
 import { may } from '../../data/state/roles.js';
 import { useRights } from '../../data/state/session.js';
+import { useBaseRevision } from '../../data/state/use-base-revision.js';
 import { Checkbox } from '../../ui/checkbox.js';
 import { Changes } from '../../ui/diff.js';
 import { Notice } from '../../ui/notice.js';
@@ -50,13 +51,20 @@ function RollBackDialog({
   onClose,
 }: RollBackProps & { onClose: () => void }): JSX.Element {
   const plan = useQuery((signal) => call('release.plan', { service, revision }, signal), []);
+  const base = useBaseRevision();
   const [isAccepted, setAccepted] = useState(false);
   const harms = plan.data ? [...plan.data.migrations, ...plan.data.oldSecrets] : [];
   const isReady = plan.data !== undefined && (harms.length === 0 || isAccepted);
   const commit = (reason: string, isAcceptedLater: boolean) => {
     const goesBack = isAccepted || isAcceptedLater;
     const accepted = { pastMigrations: goesBack, oldSecrets: goesBack };
-    return call('release.restore', { service, revision, ...accepted, ...(reason !== '' && { reason }) });
+    return call('release.restore', {
+      service,
+      revision,
+      ...base,
+      ...accepted,
+      ...(reason !== '' && { reason }),
+    });
   };
   return (
     <ReleaseDialog

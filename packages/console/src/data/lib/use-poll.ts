@@ -1,6 +1,10 @@
 import { useLayoutEffect, useState } from 'preact/hooks';
 import { ApiError } from '../api/api-error.js';
 import { repeatWhileVisible } from './repeat.js';
+import { useReload } from './use-query.js';
+
+/** How often a list of stored things, such as users, is loaded, ms. */
+export const listsEveryMs = 5000;
 
 /** The newest result of a repeated request. */
 export interface Poll<T> {
@@ -20,7 +24,8 @@ export function usePoll<T>(
   load: (signal: AbortSignal) => Promise<T>,
   everyMs: number,
   dependencies: readonly unknown[],
-): Poll<T> {
+): Poll<T> & { readonly reload: () => void } {
+  const [round, reload] = useReload();
   const [state, setState] = useState<Poll<T>>({ data: undefined, error: undefined });
   // The controller works on the first request while the browser paints the empty page.
   useLayoutEffect(() => {
@@ -40,6 +45,6 @@ export function usePoll<T>(
     };
     repeatWhileVisible(work, everyMs, abort.signal);
     return () => abort.abort();
-  }, [...dependencies, everyMs]);
-  return state;
+  }, [...dependencies, everyMs, round]);
+  return { ...state, reload };
 }

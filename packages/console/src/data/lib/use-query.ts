@@ -8,6 +8,17 @@ export function reloadQueries(): void {
   for (const reload of reloads) reload();
 }
 
+/** A number that rises when a request should be sent again, and a function that raises it. */
+export function useReload(): readonly [round: number, reload: () => void] {
+  const [round, setRound] = useState(0);
+  const reload = useCallback(() => setRound((value) => value + 1), []);
+  useEffect(() => {
+    reloads.add(reload);
+    return () => reloads.delete(reload);
+  }, []);
+  return [round, reload];
+}
+
 /** The result of a request. While it reloads, `data` keeps the previous result. */
 export interface Query<T> {
   readonly data: T | undefined;
@@ -26,7 +37,7 @@ export function useQuery<T>(
   dependencies: readonly unknown[],
 ): Query<T> {
   const [state, setState] = useState<{ data?: T; error?: ApiError; loading: boolean }>({ loading: true });
-  const [round, setRound] = useState(0);
+  const [round, reload] = useReload();
   useEffect(() => {
     const abort = new AbortController();
     setState(({ data }) => ({ ...(data === undefined ? {} : { data }), loading: true }));
@@ -40,10 +51,5 @@ export function useQuery<T>(
     );
     return () => abort.abort();
   }, [...dependencies, round]);
-  const reload = useCallback(() => setRound((value) => value + 1), []);
-  useEffect(() => {
-    reloads.add(reload);
-    return () => reloads.delete(reload);
-  }, []);
   return { data: state.data, error: state.error, loading: state.loading, reload };
 }

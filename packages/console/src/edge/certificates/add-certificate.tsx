@@ -1,3 +1,4 @@
+import type { CertificateView } from '@shoal/common';
 import { cleanHost } from '@shoal/common/words';
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
@@ -25,9 +26,9 @@ const forms = {
 
 interface AddCertificateProps {
   /** The certificate that gets a new version. Absent: the dialog asks for a name. */
-  readonly replaces?: { readonly name: string; readonly hosts: readonly string[] };
-  /** The names that exist. */
-  readonly taken?: readonly string[];
+  readonly replaces?: CertificateView;
+  /** The certificates that exist. */
+  readonly taken?: readonly CertificateView[];
   /** `name`: of the certificate, if it was added. */
   readonly onClose: (name?: string) => void;
 }
@@ -39,6 +40,8 @@ export function AddCertificate({ replaces, taken = [], onClose }: AddCertificate
     name: replaces?.name ?? '',
     hosts: replaces?.hosts.join('\n') ?? '',
   });
+  // The page keeps loading them, but the form is based on what it showed first.
+  const [known] = useState(replaces === undefined ? taken : [replaces]);
   const [isOrdered, setOrdered] = useState(false);
   // With a scope, the controller allows only imports.
   const hasChoice = useRights().scope === undefined;
@@ -53,8 +56,9 @@ export function AddCertificate({ replaces, taken = [], onClose }: AddCertificate
     );
   }
   const change = (changed: Partial<Draft>) => setDraft((before) => ({ ...before, ...changed }));
+  const replaced = known.find((one) => one.name === name);
   const submit = async () => {
-    await sendDraft(draft);
+    await sendDraft(draft, replaced?.version ?? 'none');
     if (source === 'acme') setOrdered(true);
     else onClose(name);
   };
@@ -78,7 +82,7 @@ export function AddCertificate({ replaces, taken = [], onClose }: AddCertificate
         </div>
       )}
       {replaces === undefined && <NameField draft={draft} change={change} />}
-      {(replaces !== undefined || taken.includes(name)) && (
+      {replaced !== undefined && (
         <p>
           This replaces the certificate <code>{name}</code>. Services that use it get the new one at once,
           without a rollout.

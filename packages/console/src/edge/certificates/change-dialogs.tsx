@@ -15,11 +15,15 @@ interface ChangeProps {
 }
 
 /** Confirms the renewal of a certificate from ACME or the cluster's CA, and follows its order. */
-export function RenewCertificate({ certificate: { name, source }, onClose }: ChangeProps): JSX.Element {
+export function RenewCertificate({
+  certificate: { name, source, version },
+  onClose,
+}: ChangeProps): JSX.Element {
+  const [basedOn] = useState(version);
   const [isOrdered, setOrdered] = useState(false);
   if (isOrdered) return <OrderDialog name={name} onClose={onClose} />;
   const submit = async () => {
-    await call('certificate.renew', { name });
+    await call('certificate.renew', { name, basedOn });
     if (source === 'acme') setOrdered(true);
     else onClose();
   };
@@ -35,9 +39,10 @@ export function RenewCertificate({ certificate: { name, source }, onClose }: Cha
 }
 
 /** Confirms that the previous version of a certificate is used again. */
-export function RestoreCertificate({ certificate: { name }, onClose }: ChangeProps): JSX.Element {
+export function RestoreCertificate({ certificate: { name, version }, onClose }: ChangeProps): JSX.Element {
+  const [basedOn] = useState(version);
   const submit = async () => {
-    await call('certificate.renew', { name, previous: true });
+    await call('certificate.renew', { name, previous: true, basedOn });
     onClose();
   };
   return (
@@ -54,14 +59,15 @@ export function RestoreCertificate({ certificate: { name }, onClose }: ChangePro
 
 /** Confirms that a certificate is removed with its key, then opens the list. */
 export function RemoveCertificate({
-  certificate: { name, usedBy, acme },
+  certificate: { name, usedBy, acme, version },
   onClose,
 }: ChangeProps): JSX.Element {
+  const [basedOn] = useState(version);
   const [force, setForce] = useState(false);
   const services = usedBy.map(({ service }) => service);
   const isUsed = services.length > 0;
   const remove = async () => {
-    await call('certificate.remove', { name, ...(force ? { force } : {}) });
+    await call('certificate.remove', { name, basedOn, ...(force ? { force } : {}) });
     navigate('/certificates');
   };
   return (

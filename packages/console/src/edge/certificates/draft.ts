@@ -50,19 +50,24 @@ export function isComplete(draft: Draft): boolean {
   return draft.files.length > 0 || draft.pasted.trim() !== '';
 }
 
-/** Adds the certificate. For ACME, it only starts the order. */
-export async function sendDraft(draft: Draft): Promise<void> {
+/** Adds the certificate. For ACME, it only starts the order. `basedOn`: the version that it replaces, or `none`. */
+export async function sendDraft(draft: Draft, basedOn: string): Promise<void> {
   const { source, name, password } = draft;
   const hosts = hostsOf(draft);
   if (source === 'imported') {
-    await call('certificate.add', { name, files: await filesOf(draft), ...(password && { password }) });
+    await call('certificate.add', {
+      name,
+      basedOn,
+      files: await filesOf(draft),
+      ...(password && { password }),
+    });
   } else if (source === 'cluster') {
-    await call('certificate.issue', { name, hosts, days: Number(draft.days) });
+    await call('certificate.issue', { name, basedOn, hosts, days: Number(draft.days) });
   } else {
     const { ca, directory, directoryCa, email, agreeTerms, keyType, dnsProvider, eabKeyId, eabKey } = draft;
     const authority = ca === otherCa ? { directory, directoryCa } : { directory: ca };
     const texts = filled({ ...authority, email, dnsProvider, eabKeyId, eabKey });
-    await call('certificate.order', { name, hosts, agreeTerms, keyType, ...texts });
+    await call('certificate.order', { name, basedOn, hosts, agreeTerms, keyType, ...texts });
   }
 }
 

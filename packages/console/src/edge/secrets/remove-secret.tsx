@@ -19,7 +19,7 @@ export function RemoveSecret({ secret, onClose }: RemoveSecretProps): JSX.Elemen
   // Services that don't run on any node yet may also use it. In that case, the controller reports an error.
   const isUsed = usedBy.length > 0 || request.error?.code === 'failed_precondition';
   const remove = async () => {
-    await call('secret.remove', { name, ...(force ? { force } : {}) });
+    await call('secret.remove', { name, basedOn: secret.version, ...(force ? { force } : {}) });
     onClose(true);
   };
   return (

@@ -3,8 +3,7 @@ import { silencedAlerts } from '@shoal/common/words';
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import { call } from '../../data/api/operations.js';
-import { useQuery } from '../../data/lib/use-query.js';
-import { clock } from '../../data/state/clock.js';
+import { listsEveryMs, usePoll } from '../../data/lib/use-poll.js';
 import { cluster, refreshStatus } from '../../data/state/cluster.js';
 import { may } from '../../data/state/roles.js';
 import { useRights } from '../../data/state/session.js';
@@ -27,8 +26,7 @@ const columns: readonly Column<SilenceView>[] = [
 
 /** Lists, adds and ends the silences of alerts. */
 export function SilencesPanel(): JSX.Element {
-  const round = useStore(clock, (now) => Math.floor(now / 10_000));
-  const query = useQuery((signal) => call('alert.list-silences', {}, signal), [round]);
+  const query = usePoll((signal) => call('alert.list-silences', {}, signal), listsEveryMs, []);
   const [isAdding, setAdding] = useState(false);
   const maySilence = may(useRights().role, 'operator');
   const changed = async () => {

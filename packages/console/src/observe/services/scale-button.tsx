@@ -4,6 +4,7 @@ import { call } from '../../data/api/operations.js';
 import { may } from '../../data/state/roles.js';
 import { navigate } from '../../data/state/router.js';
 import { useRights } from '../../data/state/session.js';
+import { useBaseRevision } from '../../data/state/use-base-revision.js';
 import { Field } from '../../ui/field.js';
 import { FormDialog } from '../../ui/form-dialog.js';
 import { PausesGit } from '../../ui/pauses-git.js';
@@ -33,8 +34,13 @@ function ScaleDialog({
   onClose,
 }: ScaleProps & { readonly onClose: () => void }): JSX.Element {
   const [wanted, setWanted] = useState(String(count));
+  const base = useBaseRevision();
   const submit = async () => {
-    const { revision, changed } = await call('service.scale', { name: service, count: Number(wanted) });
+    const { revision, changed } = await call('service.scale', {
+      name: service,
+      count: Number(wanted),
+      ...base,
+    });
     if (changed) navigate(`/rollouts/${revision}`);
     else onClose();
   };

@@ -126,6 +126,7 @@ export class Acme {
     const registration = await registrationOf(input, (secret) =>
       secrets.reveal({ name: secret, purpose: 'acme-binding', to: settings.directory }),
     );
+    this.#deps.certificateStore.checkBase(input);
     const job = { name, settings, registration, by: actor.name };
     void this.#runs.start(job, (progress) => this.#attempt(job, progress));
   }

@@ -84,7 +84,7 @@ export class Certificates {
     await check?.();
     const imported = await this.#imports.run(() => importFiles({ files, password, now: now() }));
     checkCovers({ name, hosts: imported.hosts }, [], input.hosts);
-    return this.#change(name, check, async () => {
+    return this.#change(input, check, async () => {
       const present = certificateStore.get(name);
       if (present?.source === 'imported' && present.chain === imported.chain) return;
       await this.#put({ ...imported, name, source: 'imported', by: actor.name });
@@ -93,20 +93,21 @@ export class Certificates {
 
   /** Lets the cluster's CA issue it to each node that uses it. */
   issue(input: Input<'certificate.issue'>, actor: Actor): Promise<CertificateView> {
-    return this.#change(input.name, undefined, () => this.#put(clusterCertificate(input, actor.name)));
+    return this.#change(input, undefined, () => this.#put(clusterCertificate(input, actor.name)));
   }
 
   /** @throws ShoalError `not_found`, `failed_precondition` for an imported certificate */
   async renew(input: Input<'certificate.renew'>, actor: Actor, check?: Check): Promise<CertificateView> {
     const { certificateStore, acme } = this.#deps;
     const { name } = input;
-    if (input.previous === true) return this.#change(name, check, () => this.#restorePrevious(name, actor));
+    if (input.previous === true) return this.#change(input, check, () => this.#restorePrevious(name, actor));
     if (certificateStore.get(name)?.source === 'acme') {
       await check?.();
+      certificateStore.checkBase(input);
       await acme.renew(name, actor.name);
       return this.get(name);
     }
-    return this.#change(name, check, async () => {
+    return this.#change(input, check, async () => {
       const present = certificateStore.require(name);
       if (present.source === 'cluster') return this.#put({ ...present, by: actor.name });
       throw new ShoalError(
@@ -120,10 +121,12 @@ export class Certificates {
   }
 
   /** @throws ShoalError `not_found`, `failed_precondition` */
-  remove({ name, force = false }: Input<'certificate.remove'>, actor: Actor, check?: Check): Promise<void> {
+  remove(input: Input<'certificate.remove'>, actor: Actor, check?: Check): Promise<void> {
     const { certificateStore, acme, queue, timeline, logger } = this.#deps;
+    const { name, force = false } = input;
     return queue.run(async () => {
       await check?.();
+      certificateStore.checkBase(input);
       certificateStore.require(name);
       const services = ((await this.#users()).get(name) ?? []).map(({ service }) => service);
       if (services.length > 0 && !force) {
@@ -149,12 +152,17 @@ export class Certificates {
     });
   }
 
-  async #change(name: string, check: Check | undefined, run: () => Promise<void>): Promise<CertificateView> {
+  async #change(
+    input: Pick<Input<'certificate.add'>, 'name' | 'basedOn'>,
+    check: Check | undefined,
+    run: () => Promise<void>,
+  ): Promise<CertificateView> {
     await this.#deps.queue.run(async () => {
       await check?.();
+      this.#deps.certificateStore.checkBase(input);
       await run();
     });
-    return this.get(name);
+    return this.get(input.name);
   }
 
   async #restorePrevious(name: string, { name: by }: Actor): Promise<void> {

@@ -28,7 +28,14 @@ import { ServiceVersions } from './service-versions.js';
 import type { Advance, RolloutState } from './state.js';
 import { beginRollout, owning, unitsOf, withTurn } from './state.js';
 import type { StepEvents } from './step-events.js';
-import { listRollouts, listStatuses, readRollout, rolloutWrites } from './stored.js';
+import {
+  findLastChange,
+  type Header,
+  listRollouts,
+  listStatuses,
+  readRollout,
+  rolloutWrites,
+} from './stored.js';
 import { rolloutView } from './view.js';
 
 export interface RolloutsDeps extends ServiceChangesDeps {
@@ -185,6 +192,11 @@ export class Rollouts {
   /** The status of the newest rollouts. */
   statuses(limit: number): Promise<readonly Pick<RolloutView, 'status'>[]> {
     return listStatuses(this.#deps.store, limit);
+  }
+
+  /** See `findLastChange`. */
+  lastChange(units: readonly string[], since: number): Promise<Header | undefined> {
+    return findLastChange(this.#deps.store, units, since);
   }
 
   /** Newest first. */

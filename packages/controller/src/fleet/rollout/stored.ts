@@ -1,7 +1,7 @@
-import { decodeJson, getJson, listJson, putJson, type Stored } from '../../base/store/json.js';
+import { decodeJson, getJson, listJson, pagesUnder, putJson, type Stored } from '../../base/store/json.js';
 import { keys } from '../../base/store/keys.js';
 import type { Store, Write } from '../../base/store/store.js';
-import type { RolloutNode, RolloutState } from './state.js';
+import { type RolloutNode, type RolloutState, unitsOf } from './state.js';
 
 /**
  * A stored rollout without its nodes, at `rollouts/<revision>`. Each node is at
@@ -31,6 +31,21 @@ export async function readRollout(store: Store, revision: number): Promise<Store
 export async function listRollouts(store: Store, limit: number): Promise<RolloutState[]> {
   const entries = await store.list(keys.rollouts, { limit, reverse: true });
   return Promise.all(entries.map((entry) => withNodes(store, decodeJson<Header>(entry))));
+}
+
+/** The newest rollout after the revision `since` that owns one of these units. */
+export async function findLastChange(
+  store: Store,
+  units: readonly string[],
+  since: number,
+): Promise<Header | undefined> {
+  for await (const page of pagesUnder(store, keys.rollouts, { reverse: true, limit: 20 })) {
+    for (const header of page.map(decodeJson<Header>)) {
+      if (header.revision <= since) return undefined;
+      if (unitsOf(header).some((unit) => units.includes(unit))) return header;
+    }
+  }
+  return undefined;
 }
 
 /** The status of the newest rollouts, without reading their nodes. */

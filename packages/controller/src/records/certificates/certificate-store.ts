@@ -1,5 +1,6 @@
 import { randomBytes } from 'node:crypto';
 import { openText, SerialQueue, ShoalError, sealText, secretNamePattern } from '@shoal/common';
+import { checkVersionBase } from '../../base/store/changed-meanwhile.js';
 import { getJson, listJson, putJson } from '../../base/store/json.js';
 import { keys } from '../../base/store/keys.js';
 import type { StagedChange } from '../../base/store/staged.js';
@@ -84,6 +85,11 @@ export class CertificateStore {
     throw unknownName('certificate', name);
   }
 
+  /** @throws ShoalError `changed-meanwhile` */
+  checkBase({ name, basedOn }: { readonly name: string; readonly basedOn?: string }): void {
+    checkVersionBase(`The certificate ${name}`, basedOn, this.get(name)?.version);
+  }
+
   /**
    * Decrypts the newest version. Undefined: there is no such certificate, or each node has its own.
    * @throws ShoalError `failed_precondition` if secrets.key is missing, `permission_denied` if the store was
@@ -121,7 +127,7 @@ export class CertificateStore {
       // A write whose answer was lost may have been committed.
       this.#remember(name, present?.value);
       if (expectedVersion !== undefined && expectedVersion !== (present?.value.version ?? null)) {
-        throw changedMeanwhile(name);
+        throw changedAtSameTime(name);
       }
       if (present === undefined && this.#newest.size >= maxCertificates) throw tooMany();
       const stored = this.#seal(added);
@@ -130,7 +136,7 @@ export class CertificateStore {
         compare: [{ key, modRevision: present?.modRevision ?? 0 }],
         writes: [putJson(key, stored), ...kept, ...writes],
       });
-      if (!committed) throw changedMeanwhile(name);
+      if (!committed) throw changedAtSameTime(name);
       this.#remember(name, stored);
       return stored;
     });
@@ -227,7 +233,7 @@ function contextOf(name: string, version: string): string[] {
   return ['certificate', name, version];
 }
 
-function changedMeanwhile(name: string): ShoalError {
+function changedAtSameTime(name: string): ShoalError {
   return new ShoalError('certificate-changed', `Certificate "${name}" was changed at the same time`, {
     hint: `Check it, then retry if needed: shoal certificate show ${name}`,
   });

@@ -12,6 +12,7 @@ import {
 } from '@shoal/common';
 import type { Actor } from '../../base/callers/actor.js';
 import type { BaseConfig } from '../../base/config/base-config.js';
+import { changedMeanwhile } from '../../base/store/changed-meanwhile.js';
 import { getJson, putJson } from '../../base/store/json.js';
 import { keys } from '../../base/store/keys.js';
 import type { Store, Write } from '../../base/store/store.js';
@@ -125,11 +126,8 @@ export class StoredSection<Config> {
 
   #checkAllowed({ name, settings, basedOn }: OperationInput<'setting.set'>): void {
     const { version, updatedBy, fixedKeys } = this.view();
-    if (basedOn !== undefined && basedOn !== version) {
-      throw new ShoalError('setting-changed', `${updatedBy ?? 'Someone'} has changed ${name} meanwhile`, {
-        hint: 'Nothing was saved. Load the settings again, and repeat your change.',
-      });
-    }
+    if (basedOn !== undefined && basedOn !== version)
+      throw changedMeanwhile(`${updatedBy ?? 'Someone'} has changed these settings`, 'setting-changed');
     const fixed = fixedKeys.find((key) => key in settings);
     if (fixed === undefined) return;
     throw new ShoalError('setting-fixed', `${name}.${fixed} is fixed by controller.yaml`, {

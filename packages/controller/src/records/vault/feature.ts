@@ -44,9 +44,9 @@ const operations: Rows<SecretOperations, OperationDeps> = {
     scope: 'checked',
     http: { method: 'POST', path: '/secrets/:name/remove' },
     audit: { input: ({ name, force = false }) => ({ name, force }) },
-    run: async ({ name, force = false }, { parts, actor }) => ({
+    run: async ({ name, force = false, basedOn }, { parts, actor }) => ({
       name,
-      revisions: await parts.secrets.remove(name, force, actor),
+      revisions: await parts.secrets.remove(name, force, actor, { basedOn }),
     }),
   },
 };
@@ -90,8 +90,8 @@ export const secrets = feature({
       list: async () => scopes.usableSecrets(await secrets.list(), caller),
       set: (name, value, actor, options) =>
         secrets.set(name, value, actor, { ...options, check: () => scopes.checkSecret(name, caller) }),
-      remove: (name, force, actor) =>
-        secrets.remove(name, force, actor, () => scopes.checkSecret(name, caller)),
+      remove: (name, force, actor, options) =>
+        secrets.remove(name, force, actor, { ...options, check: () => scopes.checkSecret(name, caller) }),
     },
   }),
 });

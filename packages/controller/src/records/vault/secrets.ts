@@ -1,7 +1,7 @@
 import type { Logger, RolloutView, SecretView, SerialQueue, Spec } from '@shoal/common';
 import { resolveParams, runsOn, ShoalError, secretReferences, serviceSecrets } from '@shoal/common';
 import type { Actor } from '../../base/callers/actor.js';
-import { changedMeanwhile } from '../../base/store/changed-meanwhile.js';
+import { checkVersionBase } from '../../base/store/changed-meanwhile.js';
 import { getJson, listJson, putJson } from '../../base/store/json.js';
 import { keys } from '../../base/store/keys.js';
 import type { Store, Write } from '../../base/store/store.js';
@@ -81,7 +81,7 @@ export function useWrites(versions: Readonly<Record<string, string>>, revision: 
   );
 }
 
-interface SetOptions {
+interface ChangeOptions {
   readonly basedOn?: string | undefined;
   /** Runs first in the queue, and may refuse. So only those who may replace a value can test a guess. */
   readonly check?: () => Promise<void>;
@@ -96,12 +96,16 @@ export class Secrets {
   }
 
   /** @throws ShoalError `changed-meanwhile` */
-  set(name: string, value: string, actor: Actor, { basedOn, check }: SetOptions = {}): Promise<SecretView> {
+  set(
+    name: string,
+    value: string,
+    actor: Actor,
+    { basedOn, check }: ChangeOptions = {},
+  ): Promise<SecretView> {
     const { vault, revisions, secretsInUse, queue, logger } = this.#deps;
     return queue.run(async () => {
       await check?.();
-      if (basedOn !== undefined && basedOn !== (vault.newest(name) ?? 'none'))
-        throw changedMeanwhile(`The secret ${name} was ${vault.newest(name) ? 'set' : 'removed'}`);
+      checkVersionBase(`The secret ${name}`, basedOn, vault.newest(name));
       const uses = await this.#uses(name);
       const inUse = await secretsInUse();
       const isUnchanged = vault.versionWith(name, value, [vault.current(name, inUse)]) !== undefined;
@@ -132,17 +136,18 @@ export class Secrets {
   }
 
   /**
-   * Removes a secret. Returns the revisions that need it, which can't be restored any more. `check`: see `SetOptions`.
-   * @throws ShoalError `not_found`, `failed_precondition`
+   * Removes a secret. Returns the revisions that need it, which can't be restored any more.
+   * @throws ShoalError `not_found`, `failed_precondition`, `changed-meanwhile`
    */
   remove(
     name: string,
     force: boolean,
     actor: Actor,
-    check?: () => Promise<void>,
+    { basedOn, check }: ChangeOptions = {},
   ): Promise<readonly number[]> {
     return this.#deps.queue.run(async () => {
       await check?.();
+      checkVersionBase(`The secret ${name}`, basedOn, this.#deps.vault.newest(name));
       return this.#remove(name, force, actor);
     });
   }

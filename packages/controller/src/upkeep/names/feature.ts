@@ -25,7 +25,8 @@ const operations: Rows<NameOperations, OperationDeps> = {
     role: 'admin',
     http: { method: 'POST', path: '/nodes/:name/readdress' },
     audit: { input: ({ name, address }) => ({ name, address }) },
-    run: ({ name, address }, { parts, actor }) => parts.nodeNames.readdress(name, address, actor),
+    run: ({ name, address, basedOn }, { parts, actor }) =>
+      parts.nodeNames.readdress(name, address, actor, basedOn),
   },
 };
 

@@ -1,6 +1,7 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { type OperationOutput, quorumOf, ShoalError, validateNodeName } from '@shoal/common';
 import type { Actor } from '../../base/callers/actor.js';
+import { changedMeanwhile } from '../../base/store/changed-meanwhile.js';
 import { getJson } from '../../base/store/json.js';
 import { keys } from '../../base/store/keys.js';
 import { waitHint } from '../../fleet/rollout/requests.js';
@@ -63,8 +64,15 @@ export class NodeNames {
   }
 
   /** See `readdress`. Also refuses like `rename`. */
-  readdress(name: string, address: string, actor: Actor): Promise<OperationOutput<'node.readdress'>> {
+  readdress(
+    name: string,
+    address: string,
+    actor: Actor,
+    basedOn?: string,
+  ): Promise<OperationOutput<'node.readdress'>> {
     return this.#alone(name, async () => {
+      if (basedOn !== undefined && basedOn !== (this.#deps.nodes.view(name).chosenAddress ?? 'auto'))
+        throw changedMeanwhile(`The address of ${name} was changed`);
       this.#check(name);
       const result = await readdress(this.#deps, { name, address, signal: this.#stopping.signal });
       if (result.address !== result.previous)

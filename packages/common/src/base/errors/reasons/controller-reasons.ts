@@ -630,7 +630,7 @@ export const controllerReasons = {
   'alert-receivers-none': 'failed_precondition',
   /** Somebody has changed the settings since the version in `basedOn`. Load them again. */
   'setting-changed': 'conflict',
-  /** Somebody has changed the user's rights or the secret since the state in `basedOn`. Load it again. */
+  /** Somebody has changed it since the state in `basedOn` or `unchangedSince`. Load it again. */
   'changed-meanwhile': 'conflict',
   /** No silence has this ID. It may have ended. */
   'silence-not-found': 'not_found',

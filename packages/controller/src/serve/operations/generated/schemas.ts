@@ -7757,6 +7757,12 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
           description: "One of the host's IP addresses, or `auto`.",
           maxLength: 100,
         },
+        basedOn: {
+          type: 'string',
+          description:
+            "The node's `chosenAddress`, or `auto` without one. If it has another by now, the request is refused.",
+          maxLength: 100,
+        },
       },
       required: ['name', 'address'],
       additionalProperties: false,
@@ -8424,6 +8430,12 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
             'The revision that the change is based on. If it is no longer the newest, the request is refused. Default: the newest.',
           minimum: 0,
         },
+        unchangedSince: {
+          type: 'integer',
+          description:
+            'Like `basedOn`, but the request is only refused if a later revision has changed one of the services that it changes.',
+          minimum: 0,
+        },
         strategy: {
           type: 'string',
           enum: ['one-by-one', 'batches', 'canary', 'all-at-once'],
@@ -8477,6 +8489,12 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
             'The revision that the change is based on. If it is no longer the newest, the request is refused. Default: the newest.',
           minimum: 0,
         },
+        unchangedSince: {
+          type: 'integer',
+          description:
+            'Like `basedOn`, but the request is only refused if a later revision has changed one of the services that it changes.',
+          minimum: 0,
+        },
         strategy: {
           type: 'string',
           enum: ['one-by-one', 'batches', 'canary', 'all-at-once'],
@@ -8526,6 +8544,12 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
           type: 'integer',
           description:
             'The revision that the change is based on. If it is no longer the newest, the request is refused. Default: the newest.',
+          minimum: 0,
+        },
+        unchangedSince: {
+          type: 'integer',
+          description:
+            'Like `basedOn`, but the request is only refused if a later revision has changed one of the services that it changes.',
           minimum: 0,
         },
         strategy: {
@@ -8902,14 +8926,14 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
     input: {
       type: 'object',
       properties: {
-        name: { type: 'string', pattern: secretNamePattern, expected: secretNameExpected },
-        value: { type: 'string', description: 'Text of 4 characters to 512 KiB.', writeOnly: true },
         basedOn: {
           type: 'string',
           description:
-            'The `version` that it replaces, or `none` for a new secret. If it has another by now, the request is refused.',
+            'The `version` that the change is based on, or `none` for a new name. If it has another by now, the request is refused.',
           maxLength: 100,
         },
+        name: { type: 'string', pattern: secretNamePattern, expected: secretNameExpected },
+        value: { type: 'string', description: 'Text of 4 characters to 512 KiB.', writeOnly: true },
       },
       required: ['name', 'value'],
       additionalProperties: false,
@@ -8950,6 +8974,12 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
     input: {
       type: 'object',
       properties: {
+        basedOn: {
+          type: 'string',
+          description:
+            'The `version` that the change is based on, or `none` for a new name. If it has another by now, the request is refused.',
+          maxLength: 100,
+        },
         name: { type: 'string', pattern: secretNamePattern, expected: secretNameExpected },
         force: { type: 'boolean', description: 'Remove it even if it is in use.' },
       },
@@ -9038,6 +9068,12 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
     input: {
       type: 'object',
       properties: {
+        basedOn: {
+          type: 'string',
+          description:
+            'The `version` that the change is based on, or `none` for a new name. If it has another by now, the request is refused.',
+          maxLength: 100,
+        },
         name: {
           type: 'string',
           pattern: secretNamePattern,
@@ -9092,6 +9128,12 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
     input: {
       type: 'object',
       properties: {
+        basedOn: {
+          type: 'string',
+          description:
+            'The `version` that the change is based on, or `none` for a new name. If it has another by now, the request is refused.',
+          maxLength: 100,
+        },
         name: {
           type: 'string',
           pattern: secretNamePattern,
@@ -9126,6 +9168,12 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
     input: {
       type: 'object',
       properties: {
+        basedOn: {
+          type: 'string',
+          description:
+            'The `version` that the change is based on, or `none` for a new name. If it has another by now, the request is refused.',
+          maxLength: 100,
+        },
         name: {
           type: 'string',
           pattern: secretNamePattern,
@@ -9144,6 +9192,12 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
     input: {
       type: 'object',
       properties: {
+        basedOn: {
+          type: 'string',
+          description:
+            'The `version` that the change is based on, or `none` for a new name. If it has another by now, the request is refused.',
+          maxLength: 100,
+        },
         name: {
           type: 'string',
           pattern: secretNamePattern,
@@ -10705,6 +10759,12 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
             'The revision that the change is based on. If it is no longer the newest, the request is refused. Default: the newest.',
           minimum: 0,
         },
+        unchangedSince: {
+          type: 'integer',
+          description:
+            'Like `basedOn`, but the request is only refused if a later revision has changed one of the services that it changes.',
+          minimum: 0,
+        },
         strategy: {
           type: 'string',
           enum: ['one-by-one', 'batches', 'canary', 'all-at-once'],
@@ -10766,6 +10826,12 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
           type: 'integer',
           description:
             'The revision that the change is based on. If it is no longer the newest, the request is refused. Default: the newest.',
+          minimum: 0,
+        },
+        unchangedSince: {
+          type: 'integer',
+          description:
+            'Like `basedOn`, but the request is only refused if a later revision has changed one of the services that it changes.',
           minimum: 0,
         },
         strategy: {
@@ -10839,6 +10905,12 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
           type: 'integer',
           description:
             'The revision that the change is based on. If it is no longer the newest, the request is refused. Default: the newest.',
+          minimum: 0,
+        },
+        unchangedSince: {
+          type: 'integer',
+          description:
+            'Like `basedOn`, but the request is only refused if a later revision has changed one of the services that it changes.',
           minimum: 0,
         },
         strategy: {
@@ -11480,6 +11552,12 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
     input: {
       type: 'object',
       properties: {
+        basedOn: {
+          type: 'string',
+          description:
+            'The `version` that the change is based on, or `none` for a new name. If it has another by now, the request is refused.',
+          maxLength: 100,
+        },
         name: { type: 'string', pattern: secretNamePattern, expected: secretNameExpected },
         hosts: {
           type: 'array',
