@@ -142,9 +142,10 @@ export class SpecChecker {
       request.scope,
     );
     await this.#checkPlainSecrets({ spec, blueprints }, running, document, text);
-    const split = localDataProblems({ spec, blueprints }, running.map(asWritten), nodes.places(), document);
+    const written = running.map(asWritten);
+    const split = localDataProblems({ spec, blueprints }, written, nodes.places(), document);
     await this.#refuseUnlessRollback(split, text);
-    const dangling = addedDanglingTargets({ spec, blueprints }, running.map(asWritten), document);
+    const dangling = addedDanglingTargets({ spec, blueprints }, written, document);
     await this.#refuseUnlessRollback(dangling, text);
     this.#checkEphemeral({ spec, blueprints }, document);
     await runBlueprintChecks(spec, blueprints, nodes.places(), document);

@@ -3,7 +3,7 @@ import { meantOrKnown } from '../../base/config/nearest.js';
 import { reachable } from '../../base/graph-walks.js';
 import { memoizeByIdentity } from '../../base/memoize.js';
 import type { Blueprint } from '../blueprint/blueprint.js';
-import type { BlueprintSet } from '../blueprint/blueprint-set.js';
+import type { BlueprintSet, SpecContent } from '../blueprint/blueprint-set.js';
 import { serviceGraph } from '../references/service-graph.js';
 import type { NodeSelector, Spec } from '../spec/spec.js';
 import { usesVariable } from '../template/uses-variable.js';
@@ -32,15 +32,33 @@ export function proxiesOf(service: string, spec: Spec, blueprints: BlueprintSet)
   return [...distinct.values()];
 }
 
+/** A parameter that sends requests to a service that the spec lacks. */
+export interface DanglingTarget {
+  readonly from: string;
+  readonly to: string;
+  /** From the spec's root. */
+  readonly path: readonly (string | number)[];
+  readonly text: string;
+}
+
+/** The parameters that refer to unknown services. */
+export function danglingTargets(content: SpecContent): DanglingTarget[] {
+  const { services } = content.spec;
+  return serviceGraph(content)
+    .edges('backend')
+    .filter(({ to }) => !Object.hasOwn(services, to))
+    .map(({ from, to, path }) => ({
+      from,
+      to,
+      path: ['services', from, ...path],
+      text: `unknown service "${to}"${meantOrKnown(to, Object.keys(services))}`,
+    }));
+}
+
 /** Warnings about parameters that refer to unknown services. */
 export function unknownServiceWarnings(spec: Spec, blueprints: BlueprintSet): string[] {
-  const names = Object.keys(spec.services);
-  const warnings = serviceGraph({ spec, blueprints })
-    .edges('backend')
-    .filter(({ to }) => !Object.hasOwn(spec.services, to))
-    .map(({ from, to, path }) => {
-      const where = formatPath(['services', from, ...path]);
-      return `${where}: unknown service "${to}"${meantOrKnown(to, names)}`;
-    });
+  const warnings = danglingTargets({ spec, blueprints }).map(
+    ({ path, text }) => `${formatPath(path)}: ${text}`,
+  );
   return [...new Set(warnings)];
 }
