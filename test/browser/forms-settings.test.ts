@@ -144,7 +144,7 @@ async function outdatedSchedule(t: Test, story: Story): Promise<void> {
   await button(page, 'Change the schedule').click();
   await fill(page, 'Interval', '2h');
   await press(page, 'Save');
-  await page.getByText('has changed these settings meanwhile').waitFor();
+  await page.getByText('These settings were changed by admin meanwhile').waitFor();
   await checkLooks(t, page, 'backups-outdated');
   await submit(page, 'Show the current state');
   await region(page, 'Schedule').getByText('8h').waitFor();

@@ -5,6 +5,9 @@ import { reloadQueries } from '../data/lib/use-query.js';
 import { readNewestRevision } from '../data/state/cluster.js';
 import { ErrorNotice } from './notice.js';
 
+/** In a long form, the error is below the fold. */
+const reveal = (button: HTMLElement | null): void => button?.scrollIntoView({ block: 'nearest' });
+
 /** Why a dialog's request failed. If its base was outdated, a button closes it and loads the current state. */
 export function DialogError({ error, onClose }: { error: ApiError; onClose: () => void }): JSX.Element {
   const showCurrent = () => {
@@ -16,7 +19,7 @@ export function DialogError({ error, onClose }: { error: ApiError; onClose: () =
   return (
     <ErrorNotice error={error}>
       {isOutdated(error) && (
-        <button type="button" class="button small" onClick={showCurrent}>
+        <button ref={reveal} type="button" class="button small" onClick={showCurrent}>
           Show the current state
         </button>
       )}

@@ -127,7 +127,7 @@ export class StoredSection<Config> {
   #checkAllowed({ name, settings, basedOn }: OperationInput<'setting.set'>): void {
     const { version, updatedBy, fixedKeys } = this.view();
     if (basedOn !== undefined && basedOn !== version)
-      throw changedMeanwhile(`${updatedBy ?? 'Someone'} has changed these settings`, 'setting-changed');
+      throw changedMeanwhile(`These settings were changed by ${updatedBy ?? 'someone'}`, 'setting-changed');
     const fixed = fixedKeys.find((key) => key in settings);
     if (fixed === undefined) return;
     throw new ShoalError('setting-fixed', `${name}.${fixed} is fixed by controller.yaml`, {
