@@ -123,7 +123,7 @@ export async function changeUnit(
   if (failure === undefined) return;
   throw new StepError(coded('command-failed', { detail: failure }), [
     ...result.lines,
-    ...(await journalOf(run, unit)),
+    ...(await journalOf(run, unit, await invocationOf(run, unit))),
   ]);
 }
 
@@ -152,17 +152,40 @@ export function parseSocketUnits(lines: readonly string[]): readonly SocketUnit[
   });
 }
 
-/** The last lines of a unit's journal; none if it can't be read. */
-export function journalOf(run: RunCommand, unit: string): Promise<readonly string[]> {
-  return lastJournalLines(run, ['--unit', unit]);
+/** The id of a unit's current or last run. Empty if it has none. */
+export async function invocationOf(run: RunCommand, unit: string): Promise<string> {
+  const command = ['systemctl', 'show', '--property=InvocationID', '--', unit];
+  const { lines } = await run(command, { timeoutMs: askTimeoutMs });
+  return lines.find((line) => line.startsWith('InvocationID='))?.split('=')[1] ?? '';
+}
+
+/**
+ * The last lines of a unit's journal; none if it can't be read. They begin with the run `firstRun`, from `invocationOf`,
+ * because earlier runs are those of another version. If that is empty, all runs count.
+ */
+export async function journalOf(run: RunCommand, unit: string, firstRun = ''): Promise<readonly string[]> {
+  const selection = ['--unit', unit];
+  if (firstRun === '') return lastJournalLines(run, selection);
+  // A time would not do: with --since, --lines selects the first lines in systemd 252.
+  const ids = ['--output', 'json', '--output-fields', 'INVOCATION_ID,_SYSTEMD_INVOCATION_ID'];
+  const { lines } = await run(journalCommand(selection, mostEntries, ids), { timeoutMs: askTimeoutMs });
+  const first = lines.findIndex((entry) => entry.includes(firstRun));
+  return lastJournalLines(run, selection, first > 0 ? lines.length - first : mostEntries);
+}
+
+const mostEntries = 200;
+
+function journalCommand(selection: readonly string[], entries: number, format: readonly string[]): string[] {
+  return ['journalctl', ...selection, '--lines', `${entries}`, ...format, '--no-pager', '--quiet'];
 }
 
 /** The last lines that these arguments of journalctl select; none if the journal can't be read. */
 export async function lastJournalLines(
   run: RunCommand,
   selection: readonly string[],
+  entries: number = mostEntries,
 ): Promise<readonly string[]> {
-  const command = ['journalctl', ...selection, '--lines', '200', '--output', 'cat', '--no-pager', '--quiet'];
+  const command = journalCommand(selection, entries, ['--output', 'cat']);
   const result = await run(command, { timeoutMs: askTimeoutMs });
   return result.code === 0 ? withShortTraces(result.lines).slice(-15).map(hideUrlTokens) : [];
 }

@@ -8,7 +8,14 @@ import { killedExits, lastExit, outOfMemory } from './last-exit.js';
 import { readStopNote, stopNotesDirectory } from './memory/stop-notes.js';
 import { memoryLimitOf, OomCounter, outOfMemoryText } from './out-of-memory.js';
 import type { ProcessSpec, ProcessStatus, Supervisor, SupervisorListener } from './supervisor.js';
-import { changeUnit, journalOf, showActivity, showUnit, type UnitActivity } from './systemctl.js';
+import {
+  changeUnit,
+  invocationOf,
+  journalOf,
+  showActivity,
+  showUnit,
+  type UnitActivity,
+} from './systemctl.js';
 
 type Exit = Pick<ProcessStatus, 'exit' | 'wasOutOfMemory'>;
 
@@ -24,6 +31,8 @@ export class SystemdSupervisor implements Supervisor {
   readonly #restartsBefore = new Map<string, number>();
   /** How a unit's process last ended unexpectedly, the restart count after that, and when it was noticed. */
   readonly #exits = new Map<string, { readonly restarts: number; readonly at: number; readonly end: Exit }>();
+  /** By unit: the run that its last start, restart or reload left. Earlier output is from another version. */
+  readonly #firstRuns = new Map<string, string>();
   readonly #oomKills: OomCounter;
   readonly #stopNote: (unit: string) => string | undefined;
 
@@ -134,7 +143,7 @@ export class SystemdSupervisor implements Supervisor {
 
   async lastOutput(spec: ProcessSpec): Promise<readonly string[]> {
     if (spec.container !== undefined) return containerOutput(this.#run, spec.service);
-    return spec.unit === undefined ? [] : journalOf(this.#run, spec.unit);
+    return spec.unit === undefined ? [] : journalOf(this.#run, spec.unit, this.#firstRuns.get(spec.unit));
   }
 
   async close(): Promise<void> {}
@@ -148,6 +157,7 @@ export class SystemdSupervisor implements Supervisor {
       await this.#run(['systemctl', 'reset-failed', '--', unit], { timeoutMs: 60_000 });
     if (verb !== 'reload-or-restart') this.#exits.delete(unit);
     await changeUnit(this.#run, verb, unit, { stopTimeoutMs: spec.stopTimeoutMs });
+    if (verb !== 'stop') this.#firstRuns.set(unit, await invocationOf(this.#run, unit));
     this.#listener.processChanged(spec.service);
   }
 }
