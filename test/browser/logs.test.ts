@@ -162,3 +162,28 @@ test('the storage dialog shows how far back each source reaches', { skip: needs(
   await checkLooks(t, page, 'logs-storage');
   t.same(problems, []);
 });
+
+test('output is one log type, and Back leaves the page from a time field', {
+  skip: needs('chromium'),
+}, async (t) => {
+  const lines = ['stdout', 'output'].map(
+    (source): LogLine => ({
+      ...{ node: 'gw-1', service: 'shop', source, at: Date.now() - 60_000 },
+      ...{ line: source, fields: {}, cursor: source },
+    }),
+  );
+  const answers = { ...madeUpCluster('none'), 'log.search': () => ({ lines, truncated: false }) };
+  const { page } = await visit(t, answers, '/services');
+  const range = `since=${new Date(Date.now() - 600_000).toISOString()}&until=${new Date().toISOString()}`;
+  await page.evaluate(
+    `history.pushState(null, '', '/logs?source=stdout&${range}'); dispatchEvent(new PopStateEvent('popstate'))`,
+  );
+  await loaded(page, 2);
+  const types = page.getByLabel('Log type');
+  t.same(await types.getByRole('option', { name: /output/i }).allTextContents(), ['Output']);
+  t.equal(await types.inputValue(), 'output');
+  await page.getByLabel('To', { exact: true }).focus();
+  await page.goBack();
+  await page.getByRole('heading', { name: 'Services', level: 1 }).waitFor();
+  t.equal(new URL(page.url()).pathname, '/services');
+});

@@ -2,7 +2,7 @@ const sourceTitles: ReadonlyMap<string, string> = new Map([
   ['access', 'Access log'],
   ['error', 'Error log'],
   ['journal', 'System log'],
-  ['stdout', 'Output'],
+  ['output', 'Output'],
   ['etcd', 'etcd log'],
   ['keycloak', 'Keycloak log'],
   ['monitor', 'Monitor log'],
@@ -10,10 +10,15 @@ const sourceTitles: ReadonlyMap<string, string> = new Map([
   ['postgresql', 'PostgreSQL log'],
 ]);
 
+/** The type that a source is filtered by. Blueprints call a program's output `output` or `stdout`, which is one type. */
+export function logTypeOf(source: string): string {
+  return source === 'stdout' ? 'output' : source;
+}
+
 /** The name that people know for a blueprint's log source: `Access log` for `access`, `Access log 2` for `access-2`. */
 export function logSourceTitle(source: string): string {
   const [, name = source, number] = /^(.+)-(\d+)$/.exec(source) ?? [];
-  const title = sourceTitles.get(name);
+  const title = sourceTitles.get(logTypeOf(name));
   if (title === undefined) return source;
   return number === undefined ? title : `${title} ${number}`;
 }

@@ -121,9 +121,10 @@ test('a link keeps its filter; without times, or with invalid ones, it shows the
 });
 
 test('log sources have titles, which name them too', async (t) => {
-  const sources = ['access', 'access-2', 'journal', 'stdout', 'output', 'own-1', 'constructor'];
-  const titles = ['Access log', 'Access log 2', 'System log', 'Output', 'output', 'own-1', 'constructor'];
+  const sources = ['access', 'access-2', 'journal', 'output', 'own-1', 'constructor'];
+  const titles = ['Access log', 'Access log 2', 'System log', 'Output', 'own-1', 'constructor'];
   t.strictSame(sources.map(logSourceTitle), titles);
   t.strictSame(titles.map(logSourceOf), sources);
+  t.equal(logSourceTitle('stdout'), 'Output');
   t.strictSame(['error log', 'error'].map(logSourceOf), ['error', 'error']);
 });

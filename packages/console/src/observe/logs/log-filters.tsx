@@ -1,6 +1,6 @@
 import type { LogLine } from '@shoal/common';
 import type { LogView } from '@shoal/common/log-search';
-import { logSourceTitle } from '@shoal/common/words';
+import { logSourceTitle, logTypeOf } from '@shoal/common/words';
 import type { JSX } from 'preact';
 import { useRef } from 'preact/hooks';
 import { uniqueNames } from '../../data/lib/names.js';
@@ -20,7 +20,7 @@ interface LogFiltersProps {
 }
 
 /** The usual sources in blueprints. */
-const commonSources = ['access', 'error', 'journal', 'stdout'];
+const commonSources = ['access', 'error', 'journal', 'output'];
 
 /** Selects node, service and log type. */
 export function LogFilters({ view, lines, fixedNode, onChange }: LogFiltersProps): JSX.Element {
@@ -28,7 +28,7 @@ export function LogFilters({ view, lines, fixedNode, onChange }: LogFiltersProps
   const shown = [...nodes.values()].filter(({ name }) => !fixedNode || name === view.node);
   const services = uniqueNames(shown.flatMap((node) => node.services.map(({ service }) => service)));
   const sources = useRef(new Set(commonSources)).current;
-  for (const { source } of lines) sources.add(source);
+  for (const { source } of lines) sources.add(logTypeOf(source));
   return (
     <>
       {!fixedNode && (
@@ -50,7 +50,7 @@ export function LogFilters({ view, lines, fixedNode, onChange }: LogFiltersProps
       <SelectFilter
         label="Log type"
         all="all log types"
-        value={view.source}
+        value={logTypeOf(view.source)}
         values={[...sources]}
         titleOf={logSourceTitle}
         onChange={(source) => onChange({ source })}

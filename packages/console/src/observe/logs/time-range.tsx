@@ -76,7 +76,9 @@ function TimeField({ label, at, onChange }: TimeFieldProps): JSX.Element {
     if (ref.current !== null) ref.current.value = local;
   }, [local]);
   const apply = (): void => {
-    const typed = Date.parse(ref.current?.value ?? '');
+    // A field also loses the focus when its page is left.
+    if (ref.current === null) return;
+    const typed = Date.parse(ref.current.value);
     if (!Object.is(typed, Date.parse(local))) onChange(Number.isNaN(typed) ? undefined : typed);
   };
   return (

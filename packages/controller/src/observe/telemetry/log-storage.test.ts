@@ -61,6 +61,8 @@ t.test('search', async (t) => {
   await t.test('by node, service, source and time', async (t) => {
     t.same(await find({ node: 'web1', limit: 1 }), { lines: ['web1 line 500'], truncated: true });
     t.same((await find({ service: 'cache', limit: 10_000 })).lines.length, 500);
+    for (const source of ['output', 'stdout'])
+      t.equal((await find({ source, limit: 10_000 })).lines.length, 500, `${source} finds all output`);
     t.same(await find({ source: 'error' }), { lines: ['web1 GET /x 502'], truncated: false });
     t.same(await find({ since: 1_001_000, until: 1_001_010 }), {
       lines: ['web1 line 100', 'web2 line 100', 'web1 line 101'],

@@ -1,4 +1,5 @@
 import { accessText } from '@shoal/common/log-threads';
+import { logTypeOf } from '@shoal/common/words';
 import { fieldsOf, type LineBlock, type PlacedLine } from '../log-line.js';
 import type { ReadFilter } from '../packs/pieces.js';
 import { hashesOf } from '../packs/words.js';
@@ -37,7 +38,7 @@ export function fitsNode(node: string, query: LogQuery): boolean {
 export function fitsSource(service: string, source: string, query: PlainQuery): boolean {
   return (
     ((query.service ?? service) === service || query.originalName === service) &&
-    (query.source ?? source) === source &&
+    logTypeOf(query.source ?? source) === logTypeOf(source) &&
     (query.within?.services?.includes(service) ?? true)
   );
 }
@@ -59,12 +60,14 @@ export function createLineFilter(query: PlainQuery, budgetMs?: number): LineFilt
   const hasTraces = (text: string): boolean => traces.every((trace) => trace.test(text));
   const hasSkip = skip !== undefined && Object.keys(skip).length > 0;
   const hasSource = (service: string, source: string): boolean => fitsSource(service, source, query);
+  // Output is stored under two names, so its lines have no word in common.
+  const sourceWord = source === undefined || logTypeOf(source) === 'output' ? '' : source;
   return {
     hasSource,
     takesAll:
       !hasSkip && [service, source, search, grep, services].every((condition) => condition === undefined),
     words: [
-      ...hashesOf(`${query.originalName ? '' : (service ?? '')} ${source ?? ''}`),
+      ...hashesOf(`${query.originalName ? '' : (service ?? '')} ${sourceWord}`),
       ...(terms?.words ?? []),
     ],
     traces: (hasFields) => [...forPrefilter, ...(terms?.traces(hasFields) ?? [])],
