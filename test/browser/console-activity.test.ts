@@ -151,7 +151,10 @@ test('the beginning of a problem is shown in the time zone of the user', async (
   const more = 'Revision 2 was rolled out there 2 min before';
   const parts = { what: 'Node a is down', more };
   t.same(logic.noticeParts({ text, parts, at }), { what: 'Node a is down', since: at, more });
-  t.same(logic.noticeParts({ text, at: null }), { what: text, since: undefined, more: '' });
+  const time = new Date(at).toLocaleTimeString('en-GB', { hour: '2-digit', minute: '2-digit' });
+  const what = `Node a is down, since Jan ${new Date(at).getDate()}, 2026, ${time}. ${more}`;
+  t.same(logic.noticeParts({ text, at: null }), { what, since: undefined, more: '' }, 'so is any other time');
+  t.equal(logic.localText({ text: 'until 2026-13-45 03:04 UTC' }, at), 'until 2026-13-45 03:04 UTC');
   t.match(logic.localText({ text, parts, at }, at), /^Node a is down, since \d\d:\d\d\. Revision 2 was/);
 });
 

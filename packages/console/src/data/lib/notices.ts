@@ -1,5 +1,5 @@
 import type { Notice, TextParts } from '@shoal/common';
-import { hourAndMinute } from './time.js';
+import { hourAndMinute, withLocalTimes } from './time.js';
 
 const severities: readonly Notice['severity'][] = ['critical', 'warning', 'info'];
 
@@ -20,16 +20,16 @@ export interface NoticeParts extends TextParts {
   readonly since: number | undefined;
 }
 
-/** Separates the beginning of a problem, so that it can be shown in the user's time zone. */
+/** Separates the beginning of a problem. All other times in the text are given in the user's time zone. */
 export function noticeParts({ text, parts, at }: Message): NoticeParts {
   return parts === undefined
-    ? { what: text, since: undefined, more: '' }
-    : { ...parts, since: at ?? undefined };
+    ? { what: withLocalTimes(text), since: undefined, more: '' }
+    : { what: withLocalTimes(parts.what), more: withLocalTimes(parts.more), since: at ?? undefined };
 }
 
 /** The text of a notice with its beginning in the user's time zone. */
 export function localText(notice: Message, now: number): string {
   const { what, since, more } = noticeParts(notice);
-  if (since === undefined) return notice.text;
+  if (since === undefined) return withLocalTimes(notice.text);
   return `${what}, since ${hourAndMinute(since, now)}${more === '' ? '' : `. ${more}`}`;
 }

@@ -78,3 +78,15 @@ export function tickTime(at: number, tickMs: number, spanMs: number): string {
   const time = clockTime(at).slice(0, tickMs < second ? 12 : tickMs < minute ? 8 : 5);
   return spanMs > 2 * day ? `${dayAndMonth(new Date(at))}, ${time}` : time;
 }
+
+/** A text from the controller, with each `2026-11-20 14:03 UTC` in the browser's time zone: `Nov 20, 2026, 15:03`. */
+export function withLocalTimes(text: string): string {
+  return text.replace(
+    /\b(\d{4}-\d\d-\d\d) (\d\d:\d\d(?::\d\d)?) UTC\b/g,
+    (whole, date: string, time: string) => {
+      const at = new Date(`${date}T${time}Z`);
+      if (Number.isNaN(at.getTime())) return whole;
+      return `${dayAndMonth(at)}, ${at.getFullYear()}, ${clockTime(at.getTime()).slice(0, time.length)}`;
+    },
+  );
+}
