@@ -74,14 +74,15 @@ async function receivers(t: Test, { page }: Story): Promise<void> {
   await submit(page);
   await button(page, /^Change 127/).click();
   await fill(page, 'Bearer token', 'secret-token');
+  await fill(page, 'Name', 'On call');
   await checkLooks(t, page, 'alerts-form');
   await submit(page);
   await button(page, 'Send a test message').click();
-  await page.getByText('accepted the message').waitFor();
+  await page.getByText('webhook On call accepted the message').waitFor();
   t.same(paths, ['/secret-path']);
   t.notMatch(await page.content(), /secret-(path|token)/);
   await checkLooks(t, page, 'alerts');
-  await button(page, /^Remove 127/).click();
+  await button(page, 'Remove On call').click();
   await submit(page, 'Remove');
   await page.getByText('Nobody is notified').waitFor();
   await button(page, 'Change the limits').click();

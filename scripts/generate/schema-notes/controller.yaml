@@ -162,6 +162,7 @@ alerts.console:
   description: "Address of the console, for links in messages. Default: derived from http."
   examples: ["https://shoal.example.com"]
 alerts.receivers: Where alerts are sent.
+alerts.receivers[].name: "Identifies the receiver in the console, in notices and in tests. Default: its host or address."
 alerts.receivers[].webhook:
   description: URL to which alerts are posted as JSON.
   examples: ["https://alerts.example.com/shoal"]

@@ -36,6 +36,7 @@ const kinds: Readonly<
         required: true,
         hint: 'Of Slack, Mattermost, Teams, Google Chat, Discord, PagerDuty or your own program.',
       },
+      { path: 'name', label: 'Name', hint: 'Optional. It tells webhooks on the same host apart.' },
       token,
       severity,
     ],
@@ -78,18 +79,23 @@ interface Row {
   readonly receiver: SettingValues;
   readonly kind: (typeof kinds)['webhook'];
   readonly address: string;
+  /** Its name, or else its address. */
+  readonly title: string;
 }
 
 function toRow(receiver: SettingValues, index: number): Row {
   const { email, alertmanager, webhookFile } = receiver;
   const kind = email ? kinds.email : alertmanager ? kinds.alertmanager : kinds.webhook;
   const address = String(email ?? alertmanager ?? webhookFile ?? valueAt(receiver, 'webhook.host'));
-  return { index, receiver, kind, address };
+  return { index, receiver, kind, address, title: String(receiver['name'] ?? address) };
 }
 
 const columns: readonly Column<Row>[] = [
-  { heading: 'Receiver', kind: 'name', cell: ({ address }) => address },
-  { heading: 'Kind', cell: ({ kind }) => kind.name },
+  { heading: 'Receiver', kind: 'name', cell: ({ title }) => title },
+  {
+    heading: 'Kind',
+    cell: ({ kind, address, title }) => (title === address ? kind.name : `${kind.name} at ${address}`),
+  },
 ];
 
 /** Who is notified of alerts. */
@@ -100,17 +106,17 @@ export function ReceiversPanel({ view: { settings, fixed }, save }: SettingsProp
   const actions: Column<Row> = {
     heading: 'Actions',
     kind: 'actions',
-    cell: ({ index, receiver, kind, address }) => (
+    cell: ({ index, receiver, kind, title }) => (
       <div class="actions">
         <SettingsButton
           label="Change"
-          subject={address}
-          title={`Change ${address}`}
+          subject={title}
+          title={`Change ${title}`}
           fields={kind.fields}
           values={receiver}
           save={(changed) => store(receivers.with(index, changed))}
         />
-        <DialogButton label="Remove" subject={address} submit={() => store(receivers.toSpliced(index, 1))}>
+        <DialogButton label="Remove" subject={title} submit={() => store(receivers.toSpliced(index, 1))}>
           <p>It will get no more alerts.</p>
         </DialogButton>
       </div>

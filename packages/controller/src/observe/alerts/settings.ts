@@ -28,6 +28,8 @@ interface Webhook {
 
 /** Where alerts are sent. Secrets are in files, which are read for each message. */
 export type ReceiverSettings = Destination & {
+  /** Tells it from other receivers. Default: its host or address. */
+  readonly name?: string;
   /** The lowest severity that it gets. Default: `warning`. */
   readonly severity?: 'warning' | 'critical';
 };
@@ -75,7 +77,7 @@ export interface AlertSettings {
   readonly receivers: readonly ReceiverSettings[];
 }
 
-interface ReceiverFile extends Pick<ReceiverSettings, 'severity'> {
+interface ReceiverFile extends Pick<ReceiverSettings, 'name' | 'severity'> {
   readonly webhook?: string;
   readonly webhookFile?: string;
   readonly format?: WebhookFormat;
@@ -116,6 +118,11 @@ const receiver = {
   type: 'object',
   additionalProperties: false,
   properties: {
+    name: {
+      type: 'string',
+      pattern: '^[^\\x00-\\x1f\\x7f]{1,60}$',
+      expected: 'one line of up to 60 characters',
+    },
     // Addresses of chats are secret, so errors don't show them.
     webhook: { ...httpUrlSchema, writeOnly: true },
     webhookFile: path,
@@ -194,6 +201,7 @@ export function readAlertSettings(file: AlertsFile): AlertSettings {
     latencyFloorMs: parseDuration(latencyFloor),
     receivers: receivers.map((receiver, index) => ({
       ...destinationOf(receiver, `alerts.receivers[${index}]`),
+      ...(receiver.name && { name: receiver.name }),
       ...(receiver.severity && { severity: receiver.severity }),
     })),
   };

@@ -24,7 +24,8 @@ export function createReceivers(
 ): Receiver[] {
   const names = new Map<string, number>();
   return settings.map((one) => {
-    const receiver = { ...createReceiver(one, now, proxy), severity: one.severity };
+    const named = one.name !== undefined && { name: `${one.kind} ${one.name}` };
+    const receiver = { ...createReceiver(one, now, proxy), ...named, severity: one.severity };
     const number = (names.get(receiver.name) ?? 0) + 1;
     names.set(receiver.name, number);
     return number === 1 ? receiver : { ...receiver, name: `${receiver.name} (${number})` };

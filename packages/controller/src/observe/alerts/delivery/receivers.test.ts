@@ -196,8 +196,10 @@ t.test('several alerts are one message', async (t) => {
   t.ok(many.length < 4000);
 });
 
-t.test('receivers at the same address are numbered', async (t) => {
+t.test('receivers at the same address are numbered, unless they have names', async (t) => {
   const settings = { kind: 'webhook', url: 'https://a.example/x' } as const;
-  const names = createReceivers([settings, settings], () => 0).map(({ name }) => name);
-  t.strictSame(names, ['webhook a.example', 'webhook a.example (2)']);
+  const names = createReceivers([settings, settings, { ...settings, name: 'on call' }], () => 0).map(
+    ({ name }) => name,
+  );
+  t.strictSame(names, ['webhook a.example', 'webhook a.example (2)', 'webhook on call']);
 });
