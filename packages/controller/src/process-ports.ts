@@ -1,3 +1,4 @@
+import type { RequestListener } from 'node:http';
 import {
   formatAddress,
   type Logger,
@@ -24,7 +25,7 @@ import type { Follower, FrontDeps } from './serve/front/follower.js';
 import { leadingCall } from './serve/front/forward-grpc.js';
 import { notLeading } from './serve/front/front-errors.js';
 import { GrpcFront } from './serve/front/grpc-front.js';
-import { HttpFront, type HttpFrontDeps } from './serve/front/http-front.js';
+import { HttpFront } from './serve/front/http-front.js';
 import { createReadiness } from './serve/front/readiness.js';
 import { Router } from './serve/front/router.js';
 import { type GrpcService, startGrpcServer } from './serve/link/grpc-server.js';
@@ -75,11 +76,17 @@ export async function openServers(deps: ServersDeps, stops: ShutdownStack): Prom
   const grpc = new GrpcFront(front, operations);
   // A leader that is cut off from etcd may have a successor that it doesn't know.
   const readiness = createReadiness(front, () => http.isAttached && roster?.storeProblem() === undefined);
+  // Most starts end before anyone asks for a page.
+  let pages: Promise<RequestListener> | undefined;
   const http: HttpFront = new HttpFront({
     ...front,
     headers: commonHeaders(config.http.publicUrl),
     readiness,
-    own: shared && (await followerRoutes(deps)),
+    pages: () => {
+      pages ??= pageRoutes(deps);
+      return pages;
+    },
+    metricsToken: shared && (await readMetricsToken(config.dataDir)),
   });
   const { Enrollment, Link, Operations } = proto();
   const typed = new TypedTransport(operations);
@@ -112,12 +119,12 @@ export async function openServers(deps: ServersDeps, stops: ShutdownStack): Prom
   return { addresses, grpc, typed, http, peers: shared?.peers, follower, consoleCertificate };
 }
 
-async function followerRoutes({ config, logger }: ServersDeps): Promise<HttpFrontDeps['own']> {
+async function pageRoutes({ config, logger }: ServersDeps): Promise<RequestListener> {
   const app = createBareApp(config.http.publicUrl, logger);
   app.get('/healthz', async () => ({ status: 'ok' }));
   await addConsoleFiles(app, consoleDirectory());
   await app.ready();
-  return { pages: app.routing, metricsToken: await readMetricsToken(config.dataDir) };
+  return app.routing;
 }
 
 async function openGrpcPort(

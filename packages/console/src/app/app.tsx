@@ -8,6 +8,7 @@ import { InvitationPage } from '../pages/invitation-page.js';
 import { LoginPage } from '../pages/login-page.js';
 import { ErrorNotice } from '../ui/notice.js';
 import { Shell } from './shell.js';
+import { WaitingPage } from './waiting-page.js';
 
 /** The console. Depending on the session: the first-run page, the login page, or a page in its shell. */
 export function App(): JSX.Element {
@@ -18,8 +19,9 @@ export function App(): JSX.Element {
   }, []);
   if (path === '/invitation') return <InvitationPage />;
   if (path === '/first-run') return <FirstRunPage />;
-  if (state.kind === 'loading') return <div class="gate" />;
+  if (state.kind === 'loading') return <WaitingPage error={undefined} />;
   if (state.kind === 'failed') {
+    if (state.error.code === 'unavailable') return <WaitingPage error={state.error} />;
     return (
       <main class="gate">
         <h1 class="visually-hidden">Shoal</h1>

@@ -12,7 +12,15 @@ import { readMetricsToken } from '../api/metrics-token.js';
 import { unary } from '../link/grpc-server.js';
 import type { OperationsCall } from '../operations/grpc-handlers.js';
 import { withClient } from './forwarded-client.js';
-import { authority, call, clientOf, clusterId, startFronts, type TestFront } from './front.test.support.js';
+import {
+  authority,
+  call,
+  clientOf,
+  clusterId,
+  startFronts,
+  startingFront,
+  type TestFront,
+} from './front.test.support.js';
 
 t.setTimeout(300_000);
 const operator = (generation = 0) =>
@@ -281,4 +289,12 @@ t.test('a call reaches the named controller, even if one of its addresses leads 
     name: 'ShoalError',
     reason: 'operation-unknown',
   });
+});
+
+t.test('a controller that is starting serves the console, and nothing else', async (t) => {
+  const url = await startingFront(t);
+  // The console needn't be built.
+  t.match(await (await fetch(`${url}/services/web`)).text(), /<!doctype html>|console-not-installed/i);
+  for (const path of ['/api/v1/session', '/metrics', '/healthz'])
+    t.match(await (await fetch(url + path)).json(), { error: { message: /still starting/ } }, path);
 });

@@ -132,3 +132,13 @@ export function call(
     );
   });
 }
+
+/** The address of a controller with the embedded store, whose start never ends. */
+export async function startingFront(t: Test): Promise<string> {
+  const config = await readControllerConfig(options(t.testdir({ data: {} })));
+  const certificate = await ServerCertificate.issue({ authority, hosts: [], ttlMs: 3_600_000, now, logger });
+  const stops = new ShutdownStack(logger);
+  t.teardown(() => stops.stop());
+  const deps = { config, cluster: { id: clusterId, authority }, certificate, logger, now, leaderWaitMs: 0 };
+  return `http://${(await openServers({ ...deps, roster: undefined }, stops)).addresses.http}`;
+}

@@ -17,8 +17,10 @@ export interface HttpFrontDeps extends FrontDeps {
   readonly headers: Readonly<Record<string, string>>;
   /** The body of `/readyz`, or its error. */
   readonly readiness: () => Promise<object>;
-  /** What a follower serves itself. Undefined with the embedded store. */
-  readonly own: { readonly pages: RequestListener; readonly metricsToken: string } | undefined;
+  /** The console's files and `/healthz`, for the time without the leader's routes. */
+  readonly pages: () => Promise<RequestListener>;
+  /** With it, a follower serves its own metrics. Undefined with the embedded store. */
+  readonly metricsToken: string | undefined;
 }
 
 /** Time for requests to finish when the routes are detached, ms. */
@@ -77,17 +79,20 @@ export class HttpFront {
   }
 
   async #receive(request: IncomingMessage, response: ServerResponse): Promise<void> {
-    const { router, own, readiness } = this.#deps;
+    const { router, pages, metricsToken, readiness, shared } = this.#deps;
     const path = pathOf(request);
     if (path === '/readyz' && isRead(request))
       return this.#send(response, 200, JSON.stringify(await readiness()));
     // A leader's own metrics need the store.
-    const isCutOff = path === '/metrics' && this.#deps.shared?.roster.storeProblem() !== undefined;
+    const isCutOff = path === '/metrics' && shared?.roster.storeProblem() !== undefined;
     const routes = isCutOff ? undefined : this.#local.current;
     if (routes !== undefined) return this.#serve(routes, request, response);
-    if (own !== undefined && isRead(request) && !leadersPaths.test(path)) {
-      if (path !== '/metrics') return own.pages(request, response);
-      if (isSecretOf(bearerOf(request) ?? '', hashOf(own.metricsToken))) return this.#sendMetrics(response);
+    // Scripts wait for the start of a single controller with `/healthz`.
+    const waits = leadersPaths.test(path) || (path === '/healthz' && shared === undefined);
+    if (isRead(request) && !waits) {
+      if (path !== '/metrics') return (await pages())(request, response);
+      if (metricsToken !== undefined && isSecretOf(bearerOf(request) ?? '', hashOf(metricsToken)))
+        return this.#sendMetrics(response);
     }
     const left = new AbortController();
     response.once('close', () => left.abort());
