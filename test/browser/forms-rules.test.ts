@@ -72,6 +72,20 @@ test('rules are added to a route on the demo', { skip: needs('chromium', 'nginx'
     await press(route, name);
   };
 
+  await t.test('a search finds a setting at any depth', async (t) => {
+    const search = page.getByLabel('Find a setting');
+    await search.fill('rate limit');
+    await search.press('Enter');
+    await site.getByRole('button', { name: 'Rate limit', exact: true }).waitFor();
+    t.equal(await page.getByLabel('Listen port').count(), 0);
+    t.equal(await button(page, /^More settings/).count(), 0);
+    await checkLooks(t, page, 'form-search');
+    await search.fill('no such thing at all, qq');
+    await page.getByText('No setting has these words.').waitFor();
+    await search.fill('');
+    await page.getByLabel('Listen port').waitFor();
+  });
+
   await t.test('a virtual host shows only the rules that are set', async (t) => {
     await site.waitFor();
     t.same(await site.locator('legend').allTextContents(), [

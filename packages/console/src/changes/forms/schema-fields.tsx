@@ -1,8 +1,9 @@
 import type { JsonSchema } from '@shoal/common';
 import { capitalized, isMapping, takesSecrets } from '@shoal/common/words';
 import type { ComponentChildren, JSX } from 'preact';
-import { useEffect, useRef, useState } from 'preact/hooks';
+import { useContext, useEffect, useRef, useState } from 'preact/hooks';
 import { Field } from '../../ui/field.js';
+import { hasMatch, hasWords, type Matcher, SettingSearch } from './find-setting.js';
 import {
   addedInput,
   basicKeys,
@@ -52,6 +53,27 @@ export function labelFor(key: string): string {
   );
 }
 
+/** Finds settings by their key, label and description. */
+export function matcherFor(search: string): Matcher {
+  return (key, schema) => hasWords(`${key} ${labelFor(key)} ${schema['description'] ?? ''}`, search);
+}
+
+/** Whether a search leaves a setting in the form: it matches, or one within it does. */
+function isFound(key: string, schema: JsonSchema, search: string): boolean {
+  return search === '' || matcherFor(search)(key, schema) || hasMatch(schema, matcherFor(search));
+}
+
+/** The field of a fixed key. A setting that was found is shown whole, and one that only contains it is filtered. */
+function SettingField(props: FieldProps): JSX.Element {
+  const search = useContext(SettingSearch);
+  const isContainer = !hasWords(props.label, search) && hasMatch(props.schema, matcherFor(search));
+  return (
+    <SettingSearch.Provider value={isContainer ? search : ''}>
+      <SchemaField {...props} />
+    </SettingSearch.Provider>
+  );
+}
+
 interface PropertyFieldsProps {
   /** The mapping's name. */
   readonly label: string;
@@ -79,31 +101,38 @@ export function PropertyFields(props: PropertyFieldsProps): JSX.Element {
   const isLate = (key: string) =>
     grouped.length > 0 && grouped.every((one) => keys.indexOf(one) < keys.indexOf(key));
   const inputs = new Map(members);
-  const field = (key: string) => (
-    <SchemaField
-      key={key}
-      name={key}
-      label={labelFor(key)}
-      schema={partSchema(schema, key)}
-      input={inputs.get(key)}
-      isRequired={requiredKeys(schema).includes(key)}
-      mistakes={mistakesAt(mistakes, key)}
-      onChange={(input) => onChange(key, input)}
-    />
-  );
-  const isShown = (key: string) => isOpen || inputs.has(key) || mistakesAt(mistakes, key).length > 0;
+  const search = useContext(SettingSearch);
+  const isKept = (key: string) =>
+    isFound(key, partSchema(schema, key), search) || mistakesAt(mistakes, key).length > 0;
+  const field = (key: string) =>
+    isKept(key) && (
+      <SettingField
+        key={key}
+        name={key}
+        label={labelFor(key)}
+        schema={partSchema(schema, key)}
+        input={inputs.get(key)}
+        isRequired={requiredKeys(schema).includes(key)}
+        mistakes={mistakesAt(mistakes, key)}
+        onChange={(input) => onChange(key, input)}
+      />
+    );
+  const isShown = (key: string) =>
+    isOpen || search !== '' || inputs.has(key) || mistakesAt(mistakes, key).length > 0;
   return (
     <>
       {basic.filter((key) => !isLate(key)).map(field)}
-      {more.length > 0 && (
+      {more.length > 0 && search === '' && (
         <button type="button" class="button small" aria-expanded={isOpen} onClick={() => setIsOpen(!isOpen)}>
           {isOpen ? 'Fewer settings' : `More settings (${more.length})`}
         </button>
       )}
       {more.filter(isShown).map(field)}
-      {groups.map(([noun, own]) => (
-        <AddedFields key={noun} {...props} noun={noun} keys={own} />
-      ))}
+      {groups
+        .filter(([, own]) => own.some(isKept))
+        .map(([noun, own]) => (
+          <AddedFields key={noun} {...props} noun={noun} keys={own.filter(isKept)} />
+        ))}
       {basic.filter(isLate).map(field)}
     </>
   );
@@ -115,6 +144,7 @@ function AddedFields(props: PropertyFieldsProps & { noun: string; keys: readonly
   const [isOpen, setIsOpen] = useState(false);
   const inputs = new Map(members);
   const shown = keys.filter((key) => inputs.get(key) !== undefined || mistakesAt(mistakes, key).length > 0);
+  const isSearch = useContext(SettingSearch) !== '';
   const root = useRef<HTMLDivElement>(null);
   // The pressed button disappears, so the focus moves to the new field, or back to the button that adds.
   const [focus, setFocus] = useState<{ readonly selector: string }>();
@@ -140,7 +170,7 @@ function AddedFields(props: PropertyFieldsProps & { noun: string; keys: readonly
     <div ref={root} class="fields">
       {shown.map((key) => (
         <Entry key={key} name={key} label={labelFor(key)} onRemove={() => remove(key)}>
-          <SchemaField
+          <SettingField
             name={key}
             label={labelFor(key)}
             schema={partSchema(schema, key)}
@@ -151,16 +181,18 @@ function AddedFields(props: PropertyFieldsProps & { noun: string; keys: readonly
           />
         </Entry>
       ))}
-      <button
-        type="button"
-        class="button small"
-        aria-label={`${adding} to ${label}`}
-        aria-expanded={isOpen}
-        onClick={() => setIsOpen(!isOpen)}
-      >
-        {adding}
-      </button>
-      {isOpen && (
+      {!isSearch && (
+        <button
+          type="button"
+          class="button small"
+          aria-label={`${adding} to ${label}`}
+          aria-expanded={isOpen}
+          onClick={() => setIsOpen(!isOpen)}
+        >
+          {adding}
+        </button>
+      )}
+      {(isOpen || isSearch) && (
         <ul class="field-offers">
           {keys
             .filter((key) => !shown.includes(key))

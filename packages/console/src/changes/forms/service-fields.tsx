@@ -1,12 +1,17 @@
 import type { JSX } from 'preact';
+import { useId, useState } from 'preact/hooks';
 import { Field } from '../../ui/field.js';
 import { Link } from '../../ui/link.js';
+import { countSettings, hasMatch, SettingSearch } from './find-setting.js';
 import { properties, withMember } from './inputs.js';
 import { type Mistake, mistakesAt, mistakeText } from './mistakes.js';
 import { NodePicker } from './node-picker.js';
-import { PropertyFields } from './schema-fields.js';
+import { matcherFor, PropertyFields } from './schema-fields.js';
 import { type FormValues, paramsInput, paramsSchema, type Subject } from './service-edits.js';
 import { FormParams } from './single-field.js';
+
+/** A form with more settings than this has a search. */
+const mostWithoutSearch = 20;
 
 interface ServiceFieldsProps {
   readonly subject: Subject;
@@ -30,6 +35,8 @@ export function ServiceFields({
   const shown = Object.entries(properties(whole)).filter(([key]) => only?.includes(key) ?? true);
   const schema = { ...whole, properties: Object.fromEntries(shown) };
   const { members } = paramsInput(subject, entered);
+  const [typed, setTyped] = useState('');
+  const search = typed.trim();
   const inParams = mistakesAt(mistakes, 'params');
   const placed = only ? ['params'] : ['nodes', 'params', ...(blueprint.peers ? [] : ['count'])];
   const others = [
@@ -70,16 +77,49 @@ export function ServiceFields({
           <Link to="/apply">in the spec</Link>.
         </p>
       )}
+      {countSettings(schema) > mostWithoutSearch && (
+        <SearchField value={typed} onInput={setTyped} isFound={hasMatch(schema, matcherFor(search))} />
+      )}
       <FormParams.Provider value={members}>
-        <PropertyFields
-          label="the service"
-          schema={schema}
-          members={members}
-          mistakes={inParams}
-          onChange={(key, input) => onChange({ ...entered, params: withMember(entered.params, key, input) })}
-        />
+        <SettingSearch.Provider value={search}>
+          <PropertyFields
+            label="the service"
+            schema={schema}
+            members={members}
+            mistakes={inParams}
+            onChange={(key, input) =>
+              onChange({ ...entered, params: withMember(entered.params, key, input) })
+            }
+          />
+        </SettingSearch.Provider>
       </FormParams.Provider>
       {others.length > 0 && <p class="hint error">{others.join('. ')}</p>}
     </>
+  );
+}
+
+function SearchField(props: {
+  value: string;
+  onInput: (value: string) => void;
+  isFound: boolean;
+}): JSX.Element {
+  const id = useId();
+  return (
+    <div class="field">
+      <label for={id}>Find a setting</label>
+      <input
+        id={id}
+        type="search"
+        autocomplete="off"
+        spellcheck={false}
+        value={props.value}
+        onInput={(event) => props.onInput(event.currentTarget.value)}
+        // Enter would submit the form.
+        onKeyDown={(event) => event.key === 'Enter' && event.preventDefault()}
+      />
+      <p class="hint" aria-live="polite">
+        {props.isFound ? '' : 'No setting has these words.'}
+      </p>
+    </div>
   );
 }
