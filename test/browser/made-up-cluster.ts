@@ -1,4 +1,4 @@
-import type { LicenseView, NodeView, RevisionView, StatusView } from '@shoal/common';
+import type { BlueprintDetail, LicenseView, NodeView, RevisionView, StatusView } from '@shoal/common';
 import type { Answers } from './fake-controller.js';
 import { eventsOf, noticesOf } from './made-up-events.js';
 import { topologyOf } from './made-up-map.js';
@@ -52,6 +52,16 @@ export function madeUpCluster(trouble: Trouble): Answers {
     ...withNodes(nodes, trouble),
     'service.list': () => ({ services }),
     'topology.get': () => topologyOf(trouble),
+    'firewall.get': () => ({ services: [], problems: [] }),
+    'spec.edit': () => ({
+      spec: '',
+      content: { cluster: 'harbor', services: {} },
+      diff: '',
+      basedOn: 12,
+      warnings: [],
+    }),
+    'blueprint.get': () =>
+      ({ blueprint: { parameters: { upload: {}, environment: {} } } }) as unknown as BlueprintDetail,
     'task.list': () => ({ tasks: [] }),
     'task.runs': () => ({ runs: [] }),
     'service.get': (input) => found(services.find(({ name }) => name === input.get('name'))),

@@ -123,8 +123,11 @@ test("an owner releases her services while another team's canary waits", {
     await checkLooks(t, page, 'release-deploy');
     await confirm('Deploy', 6);
     await page.goto(`${url}/services/shop`);
-    await page.getByRole('row', { name: /^6 current shop.tar.gz@.* wim / }).waitFor();
-    t.match(await region(page, 'About').textContent(), new RegExp(`revision 6 by wim.*address${shopUrl}`));
+    await page.getByRole('row', { name: /^6 current build.tar.gz shop.tar.gz@.* wim / }).waitFor();
+    t.match(
+      await region(page, 'About').textContent(),
+      new RegExp(`build.tar.gzrevision 6 by wim.*address${shopUrl}`),
+    );
     t.equal(await textAt(shopUrl), 'two');
     await checkLooks(t, page, 'release-history');
   });
@@ -192,6 +195,37 @@ test("an owner releases her services while another team's canary waits", {
       t.equal((await shoalOnTerminal(cwd, 'y\n', 'revision', 'restore', '10', '--service', 'box')).code, 0);
     },
   );
+
+  await t.test('two services are released as one, with a strategy', async (t) => {
+    await page.goto(`${url}/services/shop`);
+    await button(page, 'Deploy…').click();
+    await dialog.locator('input[type=file]').setInputFiles(join(cwd, 'build.tar.gz'));
+    await dialog.getByText('is uploaded as').waitFor();
+    await dialog.getByLabel('Together with').selectOption('box');
+    await dialog.getByLabel('Image of box').fill(image('c'));
+    await dialog.getByLabel('Strategy').selectOption('canary');
+    await dialog.getByText('The other nodes will wait until you promote it.').waitFor();
+    await checkLooks(t, page, 'release-together');
+    await dialog.getByRole('button', { name: 'Deploy', exact: true }).click();
+    await button(page, 'Promote').click();
+    await heading(page, 'Rollout of revision 15 succeeded').waitFor();
+    t.same([await textAt(shopUrl), (await boxParams()).image], ['two', image('c')]);
+    t.match(
+      await run('service releases shop'),
+      /15 +current .* deploys shop and box together +build.tar.gz /,
+    );
+  });
+
+  await t.test("a form's change gets a strategy too", async (t) => {
+    await page.goto(`${url}/services/shop/settings`);
+    await page.getByLabel('Worker processes').fill('3');
+    await button(page, 'Review…').click();
+    await page.getByLabel('Strategy').selectOption('canary');
+    await page.getByText('The other nodes will wait until you promote it.').waitFor();
+    await checkLooks(t, page, 'release-form-strategy');
+    await button(page, /^Apply$/).click();
+    await page.getByText('The rollout of revision 16 is waiting for promotion').first().waitFor();
+  });
   t.same(problems, []);
 });
 

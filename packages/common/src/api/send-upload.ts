@@ -30,7 +30,7 @@ export interface SendDeps {
 
 /** Sends what the controller doesn't have yet, and continues after a broken connection. */
 export async function sendUpload(
-  { name, service, sha256, bytes }: OperationInput<'upload.add'>,
+  { name, fileName, service, sha256, bytes }: OperationInput<'upload.add'>,
   { call, read, onProgress, cutOff, retryMs = 2000 }: SendDeps,
 ): Promise<OperationOutput<'upload.add'>> {
   const upload = { service, sha256, bytes };
@@ -39,7 +39,8 @@ export async function sendUpload(
     try {
       if (failures > 0) ({ offset } = await call('upload.write', upload));
       onProgress(offset, bytes);
-      if (offset === bytes) return await call('upload.add', { ...upload, name });
+      if (offset === bytes)
+        return await call('upload.add', { ...upload, name, ...(fileName && { fileName }) });
       ({ offset } = await call('upload.write', { ...upload, offset, data: await read(offset, partBytes) }));
       failures = 0;
     } catch (thrown) {

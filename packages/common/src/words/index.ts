@@ -3,6 +3,7 @@
  * imports what works in browsers.
  */
 
+export { scopeListHas } from '../api/scope.js';
 export * from '../base/config/is-mapping.js';
 export { withoutJsonComments } from '../base/config/json-comments.js';
 export * from '../base/maps.js';
@@ -16,6 +17,7 @@ export {
   secretCounterpart,
   takesSecrets,
 } from '../model/secrets/secret-variable.js';
+export { rolloutSettings } from '../model/spec/rollout-settings.js';
 export * from './alike-nodes.js';
 export * from './backup-words.js';
 export * from './capitalized.js';

@@ -2,6 +2,7 @@ import type { ServiceView } from '@shoal/common';
 import { newLeaderText } from '@shoal/common/words';
 import type { JSX } from 'preact';
 import { useMemo } from 'preact/hooks';
+import { releasedWith } from '../changes/releases/builds.js';
 import { DeployButton } from '../changes/releases/deploy-button.js';
 import { ReleaseHistory } from '../changes/releases/release-history.js';
 import { RollBackButton } from '../changes/releases/roll-back-button.js';
@@ -16,8 +17,10 @@ import { RoutesPanel } from '../edge/routes/routes-panel.js';
 import { RecentEvents } from '../observe/events/recent-events.js';
 import { ServiceMap } from '../observe/map/map-panel.js';
 import { AboutService } from '../observe/services/about-service.js';
+import { AccessPanel } from '../observe/services/access-panel.js';
 import { ActionsPanel } from '../observe/services/actions-panel.js';
 import { BackendTable } from '../observe/services/backend-table.js';
+import { BackupPanel } from '../observe/services/backup-panel.js';
 import { ServiceBadge } from '../observe/services/badges.js';
 import { ControlButton } from '../observe/services/control-button.js';
 import { groupBackends } from '../observe/services/group-backends.js';
@@ -62,8 +65,9 @@ export function ServicePage({ params }: PageProps): JSX.Element {
 function ServiceContent({ service }: { service: ServiceView }): JSX.Element {
   const mayChange = may(useRights().role, 'operator');
   const { name, blueprint, hasTraffic, hasCalls } = service;
-  const { data: history, error } = useReleases(name);
-  const settings = useSettings(service, history);
+  const releases = useReleases(name);
+  const { data: history, error } = releases;
+  const settings = useSettings(service, releases);
   const { front, behind } = useMemo(() => {
     const all = groupBackends(service.backends);
     return {
@@ -81,7 +85,7 @@ function ServiceContent({ service }: { service: ServiceView }): JSX.Element {
       }
       actions={
         <>
-          {settings && <DeployButton service={name} settings={settings} />}
+          <DeployButton service={name} settings={settings} />
           {history?.previous !== undefined && <RollBackButton service={name} revision={history.previous} />}
           {mayChange && (
             <Link to={`${servicePath(name)}/settings`} class="button">
@@ -99,8 +103,14 @@ function ServiceContent({ service }: { service: ServiceView }): JSX.Element {
     >
       <NoticeList notices={service.notices} />
       <div class="columns">
-        <AboutService service={service} current={history?.releases.find(({ isCurrent }) => isCurrent)} />
-        {settings && <VariablesPanel service={name} settings={settings} />}
+        <AboutService
+          service={service}
+          current={history?.releases.find(({ isCurrent }) => isCurrent)}
+          releasedWith={settings.data ? releasedWith(settings.data.spec, name) : []}
+        />
+        <VariablesPanel service={name} settings={settings} />
+        <AccessPanel service={name} />
+        <BackupPanel service={name} />
       </div>
       <RoutesPanel service={name} />
       {error !== undefined && <ErrorNotice error={error} />}

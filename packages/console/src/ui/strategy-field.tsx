@@ -1,6 +1,7 @@
 import type { RolloutStrategy } from '@shoal/common';
 import { capitalized, strategyWords } from '@shoal/common/words';
 import type { JSX } from 'preact';
+import { canaryText } from '../data/lib/rollout-words.js';
 import { SelectField } from './select-field.js';
 
 const strategies: readonly RolloutStrategy[] = ['one-by-one', 'batches', 'canary', 'all-at-once'];
@@ -31,5 +32,20 @@ export function StrategyField({ value, onChange, specDefault }: StrategyFieldPro
           : 'Overrides the spec for this rollout only. Batch and canary sizes still come from the spec.'
       }
     />
+  );
+}
+
+type ChoiceProps = Omit<StrategyFieldProps, 'specDefault'> & {
+  /** `promoteAfter`: as for `canaryText`. */
+  readonly inSpec: { readonly strategy: RolloutStrategy; readonly promoteAfter: string | undefined };
+};
+
+/** The same where the spec's settings are known. It says if the rollout will wait after a canary. */
+export function StrategyChoice({ inSpec: { strategy, promoteAfter }, ...field }: ChoiceProps): JSX.Element {
+  return (
+    <>
+      <StrategyField {...field} specDefault={`As in the spec: ${strategyWords(strategy)}`} />
+      {(field.value ?? strategy) === 'canary' && <p>{canaryText(promoteAfter)}</p>}
+    </>
   );
 }

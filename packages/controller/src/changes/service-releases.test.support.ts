@@ -79,8 +79,13 @@ export async function cluster(t: Test, services?: object): Promise<TestCluster> 
     const archive = gzipSync(name);
     const one = { service, sha256: sha256(archive), bytes: archive.length };
     await uploads.write({ ...one, data: archive.toString('base64') }, admin);
-    return (await uploads.add({ ...one, name: `${name}.tgz` }, admin, new AbortController().signal))
-      .reference;
+    return (
+      await uploads.add(
+        { ...one, name: `${name}.tgz`, fileName: `${name}-build.tgz` },
+        admin,
+        new AbortController().signal,
+      )
+    ).reference;
   };
   const deploy = async (
     service: string,

@@ -312,6 +312,10 @@ t.test('the history includes revisions of earlier versions, and is searched in p
       { revision: 1, author: 'ann', isCurrent: false },
     ],
   });
+  t.same(
+    whole.releases.map(({ fileName }) => fileName),
+    ['s2-build.tgz', 's1-build.tgz', undefined],
+  );
   const read = async (key: string) => (await getJson<object>(c.store, key))?.value;
   const other = await read(keys.rollout(3));
   for (const key of [...[1, 2, 3].map(keys.rollout), ...[1, 3].map(keys.revision)])

@@ -65,6 +65,9 @@ function releaseTable(releases: readonly ReleaseView[]): string {
     { heading: 'TIME', cell: (r) => localTime(r.createdAt) },
     { heading: 'AUTHOR', cell: (r) => plainText(r.commit?.author ?? r.author) },
     { heading: 'REASON', cell: (r) => plainText(r.commit?.subject || r.reason || r.source, 60) || '-' },
+    ...(releases.some((r) => r.fileName)
+      ? [{ heading: 'FILE', cell: (r: ReleaseView) => plainText(r.fileName ?? '-', 60) }]
+      : []),
     { heading: 'EVIDENCE', cell: (r) => plainText(r.failure || r.evidence?.text || '-') },
   ]);
 }

@@ -2,7 +2,7 @@ import { createHash, randomUUID } from 'node:crypto';
 import { closeSync, openSync, readSync } from 'node:fs';
 import { type FileHandle, open, rm, stat } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import { createGzip } from 'node:zlib';
 import {
@@ -22,6 +22,8 @@ export interface Release {
   readonly service: string;
   /** See `releaseName`. */
   readonly name: string;
+  /** Its name on this computer. Absent for a folder. */
+  readonly fileName?: string;
   readonly sha256: string;
   readonly bytes: number;
   readonly file: FileHandle;
@@ -62,6 +64,7 @@ export async function packRelease(
     return {
       service,
       name: releaseName(service, path),
+      fileName: basename(path),
       skipped: [],
       sha256: await fileSha256(path),
       bytes: found.size,

@@ -33,6 +33,8 @@ export interface UploadOperations {
     input: UploadFile & {
       /** The file's name on the nodes. They unpack `.tar`, `.tar.gz`, `.tgz` and `.zip`. @pattern ^\w[\w.-]{0,99}$ */
       name: string;
+      /** The name that the file has for its author, which tells builds apart. @maxLength 255 */
+      fileName?: string;
     };
     output: {
       /** The value for the service's parameter `upload`. */

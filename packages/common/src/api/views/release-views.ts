@@ -15,6 +15,8 @@ export interface ReleaseView {
   readonly commit?: RevisionCommit;
   /** The short reference of its upload, its image, or the file name in its URL; empty: it has none. */
   readonly source: string;
+  /** The name of the file that was uploaded. Absent: it isn't known. */
+  readonly fileName?: string;
   readonly result: ReleaseResult;
   /** It is the last one that succeeded. Only set without `before`. */
   readonly isCurrent: boolean;

@@ -4,6 +4,8 @@ import type { Integer } from '../../base/numbers.js';
 export interface UploadView {
   /** The value for the service's parameter `upload`: `shop.tar.gz@sha256:HEX`. */
   readonly reference: string;
+  /** The name of the file that was uploaded. Absent for a folder, and if the client gave none. */
+  readonly fileName?: string;
   readonly service: string;
   readonly sha256: string;
   readonly bytes: Integer;

@@ -1,4 +1,4 @@
-import { isDeepStrictEqual } from 'node:util';
+import { canonicalJson } from '../../wire/identity/canonical-json.js';
 import type { RolloutPolicy, ServiceSpec, Spec } from './spec.js';
 
 type Settings = Pick<Spec, 'services' | 'rollout'>;
@@ -10,7 +10,9 @@ function overrides({ services }: Settings, names: readonly string[]): ServiceSpe
 /** The services among `names` whose own `rollout` doesn't apply, because the others don't have the same. */
 export function ignoredRolloutSettings(spec: Settings, names: readonly string[]): string[] {
   const own = overrides(spec, names);
-  return own.every((one) => isDeepStrictEqual(one, own[0])) ? [] : names.filter((_, index) => own[index]);
+  return own.every((one) => canonicalJson(one ?? null) === canonicalJson(own[0] ?? null))
+    ? []
+    : names.filter((_, index) => own[index]);
 }
 
 /** The settings for a change of these services: the spec's `rollout`, overridden by theirs if all have the same. */

@@ -1,4 +1,4 @@
-import type { EditedSpec, Plan } from '@shoal/common';
+import type { EditedSpec, Plan, RolloutStrategy } from '@shoal/common';
 import { capitalized, intendedWords, lostRuleWords, strategyWords } from '@shoal/common/words';
 import type { JSX } from 'preact';
 import { useContext, useEffect, useState } from 'preact/hooks';
@@ -8,6 +8,7 @@ import { removeDraft } from '../../data/drafts/drafts.js';
 import { useDraft } from '../../data/drafts/use-draft.js';
 import { editBase, planBase } from '../../data/lib/edit-base.js';
 import { sentence } from '../../data/lib/format.js';
+import { duration } from '../../data/lib/time.js';
 import { useQuery } from '../../data/lib/use-query.js';
 import { useRequest } from '../../data/lib/use-request.js';
 import { Checkbox } from '../../ui/checkbox.js';
@@ -18,6 +19,7 @@ import { ErrorNotice } from '../../ui/notice.js';
 import { PausesGit } from '../../ui/pauses-git.js';
 import { QueryResult } from '../../ui/query-result.js';
 import { ReasonField } from '../../ui/reason-field.js';
+import { StrategyChoice } from '../../ui/strategy-field.js';
 import { NodeCheckPanel, problemsOf, useNodeCheck } from '../editor/node-check.js';
 import { PlannedCreations } from '../editor/planned-creations.js';
 import { failureSentence, PlanWarnings, RenewedSecrets } from '../editor/planned-rollout.js';
@@ -87,6 +89,7 @@ function Planned({
   const isDone = useContext(DialogDraftContext) !== undefined;
   const [reason, setReason, restored] = useDraft(draftKey, () => suggested, { isDone });
   const [confirmed, setConfirmed] = useState(false);
+  const [chosen, setChosen] = useState<RolloutStrategy>();
   const { busy, error, run } = useRequest();
   const check = useNodeCheck(spec, plan, { newSecrets, ...planBase(edited) });
   useEffect(() => void check.run(), []);
@@ -97,7 +100,9 @@ function Planned({
   const upgrades = plan.blueprints.map(({ service, after }) => `${service} gets the blueprint ${after}.`);
   const intended = intendedWords(plan.rollout.intended).map(sentence);
   const sentences = [...intended, ...actionSentences(check.nodes), ...ports.map(portSentence), ...upgrades];
-  const { strategy, batches } = plan.rollout;
+  const { strategy, batches, promoteAfterMs } = plan.rollout;
+  const promoteAfter = promoteAfterMs === null ? undefined : duration(promoteAfterMs);
+  const order = chosen === undefined ? strategyWords(strategy, batches.length) : strategyWords(chosen);
   const submit = (event: Event) => {
     event.preventDefault();
     if (isBlocked) return;
@@ -109,6 +114,7 @@ function Planned({
         confirmed,
         ...(confirmed && plan.losses?.some(({ kind }) => kind === 'migration') && { pastMigrations: true }),
         newSecrets,
+        ...(chosen && { strategy: chosen }),
         ...(accept && { accept }),
       });
       removeDraft(draftKey);
@@ -126,7 +132,7 @@ function Planned({
         <li>
           {batches.length === 0
             ? 'Nothing changes on any node.'
-            : `${capitalized(strategyWords(strategy, batches.length))}. ${failureSentence(plan.rollout)}`}
+            : `${capitalized(order)}. ${failureSentence(plan.rollout)}`}
         </li>
       </ul>
       {plan.create && <PlannedCreations create={plan.create} />}
@@ -134,6 +140,9 @@ function Planned({
       <PausesGit />
       <NodeCheckPanel check={check} disabled={busy} />
       <DraftNotice restored={restored} />
+      {batches.flat().length > 1 && (
+        <StrategyChoice value={chosen} onChange={setChosen} inSpec={{ strategy, promoteAfter }} />
+      )}
       <ReasonField value={reason} onInput={setReason} />
       {mustConfirm && (
         <Checkbox checked={confirmed} onChange={setConfirmed}>

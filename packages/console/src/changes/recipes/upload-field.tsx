@@ -29,7 +29,7 @@ export async function storeUpload(
   source?: Source,
 ): Promise<void> {
   await sendUpload(
-    { ...upload, service, name: releaseName(service, file) },
+    { ...upload, service, name: releaseName(service, file), fileName: file },
     {
       call: (name, input) => call(name, input, source?.signal),
       async read(offset, length) {

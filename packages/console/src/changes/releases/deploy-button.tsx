@@ -1,87 +1,90 @@
-import type { ApplyResult } from '@shoal/common';
-import { releaseName } from '@shoal/common/send-upload';
+import type { RolloutStrategy, Spec } from '@shoal/common';
+import { listed, rolloutSettings } from '@shoal/common/words';
 import type { JSX } from 'preact';
-import { useEffect, useState } from 'preact/hooks';
-import { call } from '../../data/api/operations.js';
-import { removeDraft } from '../../data/drafts/drafts.js';
-import { editBase } from '../../data/lib/edit-base.js';
-import { Field } from '../../ui/field.js';
-import type { Uploaded } from '../recipes/recipe-input.js';
-import { UploadField } from '../recipes/upload-field.js';
+import { useState } from 'preact/hooks';
+import type { Query } from '../../data/lib/use-query.js';
+import { useRights } from '../../data/state/session.js';
+import { SelectField } from '../../ui/select-field.js';
+import { StrategyChoice } from '../../ui/strategy-field.js';
+import { type BuildKind, buildKindOf, imageOf, otherDeployable, releasedWith } from './builds.js';
+import { deployBuilds } from './deploy-builds.js';
 import { ReleaseDialog } from './release-dialog.js';
+import { useBuildField } from './use-build-field.js';
 import type { Settings } from './use-releases.js';
 
 interface DeployProps {
   readonly service: string;
-  readonly settings: Settings;
+  readonly settings: Query<Settings | undefined>;
 }
 
-type DialogProps = DeployProps & { readonly onClose: () => void };
-
 /** Releases an upload or an image. A service that extends another one gets its releases from there. */
-export function DeployButton(props: DeployProps): JSX.Element | null {
+export function DeployButton({ service, settings: { data, loading } }: DeployProps): JSX.Element | null {
   const [isOpen, setOpen] = useState(false);
-  const { parameters, written } = props.settings;
-  const Form = 'upload' in parameters ? UploadDialog : 'image' in parameters ? ImageDialog : undefined;
-  if (Form === undefined || written.extends !== undefined) return null;
+  const kind = data?.written.extends === undefined ? buildKindOf(data?.parameters) : undefined;
+  if (kind === undefined && !loading) return null;
   return (
     <>
-      <button type="button" class="button primary" onClick={() => setOpen(true)}>
+      <button type="button" class="button primary" disabled={loading} onClick={() => setOpen(true)}>
         Deploy…
       </button>
-      {isOpen && <Form {...props} onClose={() => setOpen(false)} />}
+      {isOpen && data && kind && (
+        <DeployDialog {...{ service, kind }} spec={data.spec} onClose={() => setOpen(false)} />
+      )}
     </>
   );
 }
 
-const draftKey = 'release upload';
+interface DialogProps {
+  readonly service: string;
+  readonly kind: BuildKind;
+  readonly spec: Spec;
+  readonly onClose: () => void;
+}
 
-function UploadDialog({ service, onClose }: DialogProps): JSX.Element {
-  const [uploaded, setUploaded] = useState<Uploaded>();
-  // An unfinished upload must not continue in another service's dialog.
-  useEffect(() => () => removeDraft(draftKey), []);
-  const upload = uploaded && `${releaseName(service, uploaded.file)}@sha256:${uploaded.sha256}`;
+function DeployDialog({ service, kind, spec, onClose }: DialogProps): JSX.Element {
+  const [strategy, setStrategy] = useState<RolloutStrategy>();
+  const [partner, setPartner] = useState('');
+  const partners = otherDeployable(spec, service, useRights().scope);
+  const isTogether = partners.includes(partner);
+  const own = useBuildField({ spec, service, kind, isTogether });
+  const partnerKind = isTogether ? buildKindOf(spec.services[partner]?.params) : undefined;
+  const other = useBuildField({ spec, service: partner, kind: partnerKind, isTogether, isNamed: true });
+  const named = isTogether ? [service, partner] : [service];
+  const followers = named.flatMap((name) => releasedWith(spec, name));
+  const { build } = own;
   const commit =
-    upload === undefined
+    build === undefined || (isTogether && other.build === undefined)
       ? undefined
       : (reason: string, pastMigrations: boolean) =>
-          call('release.deploy', { service, upload, reason, pastMigrations });
+          deployBuilds(
+            other.build === undefined ? [build] : [build, other.build],
+            build.value === imageOf(spec.services[service]),
+            { reason, pastMigrations, ...(strategy && { strategy }) },
+          );
   return (
     <ReleaseDialog title={`Deploy ${service}`} action="Deploy" commit={commit} onClose={onClose}>
-      <UploadField
-        label="Release"
-        hint="Your build as an archive (.tar.gz, .zip). An application can also be a single file, such as a jar."
-        error={undefined}
-        {...{ service, draftKey }}
-        value={uploaded}
-        onChange={setUploaded}
+      {own.field}
+      {partners.length > 0 && (
+        <SelectField
+          label="Together with"
+          options={[['', 'No other service'], ...partners.map((name) => [name, name] as const)]}
+          value={isTogether ? partner : ''}
+          onChange={setPartner}
+          hint="Both builds become one revision, with one rollout."
+        />
+      )}
+      {other.field}
+      {followers.length > 0 && <p>This also releases {listed(followers, 6)}.</p>}
+      <StrategyChoice
+        value={strategy}
+        onChange={setStrategy}
+        inSpec={strategyIn(spec, [...named, ...followers])}
       />
     </ReleaseDialog>
   );
 }
 
-function ImageDialog({ service, settings, onClose }: DialogProps): JSX.Element {
-  const written = String(settings.written.params?.['image'] ?? '');
-  const [image, setImage] = useState(written);
-  const commit = async (reason: string, pastMigrations: boolean): Promise<ApplyResult> => {
-    const value = image.trim();
-    const why = reason || `deploys ${value}`.slice(0, 200);
-    // Its tag may have moved, but an edit that changes no text is about no service.
-    if (value === written) return call('release.deploy', { service, reason: why, pastMigrations });
-    const edited = await call('spec.edit', {
-      edits: [{ op: 'set', path: ['services', service, 'params', 'image'], value }],
-    });
-    return call('spec.apply', { spec: edited.spec, ...editBase(edited), reason: why, pastMigrations });
-  };
-  return (
-    <ReleaseDialog title={`Deploy ${service}`} action="Deploy" commit={commit} onClose={onClose}>
-      <Field
-        label="Image"
-        required
-        value={image}
-        onInput={setImage}
-        hint="Keep the name if its tag has moved. If you enter another tag or digest, change it in your cluster.yaml too."
-      />
-    </ReleaseDialog>
-  );
+function strategyIn(spec: Spec, services: readonly string[]) {
+  const { strategy = 'one-by-one', canary: { promote = 'manual' } = {} } = rolloutSettings(spec, services);
+  return { strategy, promoteAfter: promote === 'manual' ? undefined : promote };
 }

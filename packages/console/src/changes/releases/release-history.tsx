@@ -44,9 +44,9 @@ const columnsOf = (service: string): readonly Column<ReleaseView>[] => [
     heading: 'Release',
     kind: 'text',
     class: 'cell-reason',
-    cell: ({ source, reason, commit }) => (
+    cell: ({ source, fileName, reason, commit }) => (
       <>
-        {source !== '' && <code>{source}</code>}{' '}
+        {fileName !== undefined && <div>{fileName}</div>} {source !== '' && <code>{source}</code>}{' '}
         <div>{commit ? <Commit commit={commit} /> : reason !== `deploys ${source}` && reason}</div>
       </>
     ),

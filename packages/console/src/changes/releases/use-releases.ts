@@ -1,4 +1,4 @@
-import type { Blueprint, ReleaseList, ServiceSpec, ServiceView } from '@shoal/common';
+import type { Blueprint, ReleaseList, ServiceSpec, ServiceView, Spec } from '@shoal/common';
 import { call } from '../../data/api/operations.js';
 import { type Query, useQuery } from '../../data/lib/use-query.js';
 import { cluster } from '../../data/state/cluster.js';
@@ -14,27 +14,31 @@ export function useReleases(service: string): Query<ReleaseList> {
 
 /** A service as the spec has it, and the parameters that it can have. */
 export interface Settings {
+  readonly spec: Spec;
   readonly written: ServiceSpec;
   readonly parameters: Blueprint['parameters'];
 }
 
-/** They are loaded again with each release. Undefined for viewers, and until they are loaded. */
+/** They are loaded again with each release. Viewers get none. `loading` is only true until the first answer. */
 export function useSettings(
   { name, blueprint }: ServiceView,
-  list: ReleaseList | undefined,
-): Settings | undefined {
+  list: Query<ReleaseList>,
+): Query<Settings | undefined> {
   const mayChange = may(useRights().role, 'operator');
-  const newest = list?.releases[0];
-  return useQuery(
+  const isListed = list.data !== undefined || list.error !== undefined;
+  const newest = list.data?.releases[0];
+  const query = useQuery(
     async (signal) => {
-      if (!mayChange || list === undefined) return undefined;
-      const [{ content }, found] = await Promise.all([
+      if (!mayChange || !isListed) return undefined;
+      const [{ content: spec }, found] = await Promise.all([
         call('spec.edit', { edits: [] }, signal),
         call('blueprint.get', { name: blueprint }, signal),
       ]);
-      const written = content.services[name];
-      return written && { written, parameters: found.blueprint.parameters };
+      const written = spec.services[name];
+      return { settings: written && { spec, written, parameters: found.blueprint.parameters } };
     },
-    [name, blueprint, mayChange, list === undefined, newest?.revision, newest?.result],
-  ).data;
+    [name, blueprint, mayChange, isListed, newest?.revision, newest?.result],
+  );
+  const loading = mayChange && query.data === undefined && query.error === undefined;
+  return { ...query, data: query.data?.settings, loading };
 }

@@ -1,9 +1,12 @@
 import { isMapping } from '@shoal/common/words';
 import type { JSX } from 'preact';
+import type { Query } from '../../data/lib/use-query.js';
 import { servicePath } from '../../data/state/router.js';
 import { type Fact, FactList } from '../../ui/fact-list.js';
 import { Link } from '../../ui/link.js';
-import { Section } from '../../ui/page.js';
+import { ErrorNotice } from '../../ui/notice.js';
+import { Loading, Section } from '../../ui/page.js';
+import { referenceWords } from './reference-words.js';
 import type { Settings } from './use-releases.js';
 
 /** The parameters that hold environment variables. */
@@ -14,12 +17,27 @@ const mostShown = 6;
 /** The environment variables of a service. Of a secret, it shows the name. */
 export function VariablesPanel({
   service,
-  settings,
+  settings: { data, loading, error, reload },
 }: {
   service: string;
-  settings: Settings;
+  settings: Query<Settings | undefined>;
 }): JSX.Element | null {
-  const { written, parameters } = settings;
+  if (loading || error !== undefined)
+    return (
+      <Section title="Variables" class="variables">
+        {error === undefined ? (
+          <Loading what="the settings" />
+        ) : (
+          <ErrorNotice error={error}>
+            <button type="button" class="button small" onClick={reload}>
+              Load the settings again
+            </button>
+          </ErrorNotice>
+        )}
+      </Section>
+    );
+  if (data === undefined) return null;
+  const { written, parameters } = data;
   if (!variableParameters.some((key) => key in parameters)) return null;
   const facts = variableParameters
     .flatMap((key) => Object.entries(written.params?.[key] ?? {}))
@@ -52,10 +70,5 @@ export function VariablesPanel({
 
 function Value({ value }: { value: unknown }): JSX.Element {
   if (!isMapping(value)) return <code>{String(value)}</code>;
-  const { secret } = value;
-  return typeof secret === 'string' ? (
-    <span class="muted">secret {secret}</span>
-  ) : (
-    <code>{JSON.stringify(value)}</code>
-  );
+  return <span class="muted">{referenceWords(value)}</span>;
 }

@@ -28,3 +28,9 @@ export function unfinished(rollouts: ReadonlyMap<number, RolloutView>): RolloutV
 export function needsOperator({ status }: RolloutView): boolean {
   return status === 'paused' || status === 'awaiting-promotion';
 }
+
+/** What follows a canary. `promoteAfter`: a length of time in words; undefined: an operator promotes it. */
+export function canaryText(promoteAfter: string | undefined): string {
+  const until = promoteAfter === undefined ? 'you promote it' : `it has been healthy for ${promoteAfter}`;
+  return `The canary gets the change first. The other nodes will wait until ${until}.`;
+}

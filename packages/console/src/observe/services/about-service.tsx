@@ -1,7 +1,7 @@
 import type { ReleaseView, RolloutView, ServiceView } from '@shoal/common';
 import type { JSX } from 'preact';
 import { cluster } from '../../data/state/cluster.js';
-import { blueprintPath, nodePath } from '../../data/state/router.js';
+import { blueprintPath, nodePath, servicePath } from '../../data/state/router.js';
 import { useStore } from '../../data/state/store.js';
 import { CopyButton } from '../../ui/copy-button.js';
 import { type Fact, FactList } from '../../ui/fact-list.js';
@@ -17,10 +17,12 @@ interface AboutServiceProps {
   readonly service: ServiceView;
   /** Its last release that succeeded. */
   readonly current: ReleaseView | undefined;
+  /** The services that get each release together with it. */
+  readonly releasedWith: readonly string[];
 }
 
 /** What a service is: its release, addresses, blueprint and primary. */
-export function AboutService({ service, current }: AboutServiceProps): JSX.Element {
+export function AboutService({ service, current, releasedWith }: AboutServiceProps): JSX.Element {
   const { addresses = [], publicAddresses = [], blueprint, nodes } = service;
   const [name, version] = blueprint.split('@');
   const primary = nodes.find((member) => member.primary)?.node;
@@ -28,6 +30,15 @@ export function AboutService({ service, current }: AboutServiceProps): JSX.Eleme
   const rollouts = unsettled.filter(({ services }) => services?.includes(service.name));
   const facts: Fact[] = [];
   if (current !== undefined) facts.push(['release', <Release key="release" release={current} />]);
+  if (releasedWith.length > 0)
+    facts.push([
+      'released with',
+      releasedWith.map((other) => (
+        <div key={other}>
+          <Link to={servicePath(other)}>{other}</Link>
+        </div>
+      )),
+    ]);
   if (rollouts.length > 0)
     facts.push(['rollout', rollouts.map((one) => <Rollout key={one.revision} rollout={one} />)]);
   const isPublic = publicAddresses.length > 0;
@@ -59,7 +70,7 @@ export function AboutService({ service, current }: AboutServiceProps): JSX.Eleme
 }
 
 function Release({
-  release: { source, revision, author, createdAt },
+  release: { source, fileName, revision, author, createdAt },
 }: {
   release: ReleaseView;
 }): JSX.Element {
@@ -67,7 +78,7 @@ function Release({
     <>
       {source !== '' && (
         <div>
-          <strong>{source}</strong>
+          <strong>{fileName ?? source}</strong>
         </div>
       )}
       <Link to={`/revisions/${revision}`}>revision {revision}</Link> by {author}, <Time at={createdAt} />

@@ -9,6 +9,7 @@ import {
   type ReleaseView,
   type ServiceSpec,
   shortUpload,
+  uploadChecksum,
 } from '@shoal/common';
 import type { ResolvedScope } from '../../base/callers/resolved-scope.js';
 import { decodeJson, getJson, pagesUnder } from '../../base/store/json.js';
@@ -19,6 +20,7 @@ import { type Header, readRollout } from '../../fleet/rollout/stored.js';
 import type { Manifests } from '../../records/manifests/manifests.js';
 import type { RevisionRecord } from '../../records/manifests/revisions.js';
 import { scopedRollout } from '../scopes/scoped-views.js';
+import { type UploadRecord, uploadKey } from '../uploads/catalog.js';
 
 export interface ReleaseHistoryDeps {
   readonly store: Store;
@@ -41,13 +43,13 @@ function sourceOf({ params = {} }: Partial<ServiceSpec> = {}): string {
   const [upload, image, url] = ['upload', 'image', 'url'].map((key) =>
     typeof params[key] === 'string' ? params[key] : '',
   );
-  return shortUpload(
+  return (
     upload ||
-      image ||
-      URL.parse(url ?? '')
-        ?.pathname.split('/')
-        .at(-1) ||
-      '',
+    image ||
+    URL.parse(url ?? '')
+      ?.pathname.split('/')
+      .at(-1) ||
+    ''
   );
 }
 
@@ -112,8 +114,13 @@ export class ReleaseHistory {
     const source =
       this.#sources.get(key) ??
       remember(this.#sources, key, sourceOf((await parseSpecAsync(spec, file)).services[name]));
+    const sha256 = uploadChecksum(source);
+    const upload =
+      sha256 === undefined ? undefined : await getJson<UploadRecord>(store, uploadKey(name, sha256));
     return {
-      ...{ revision, createdAt, author, reason, source, result, failure: plainText(why || '') },
+      source: shortUpload(source),
+      ...(upload?.value.fileName && { fileName: upload.value.fileName }),
+      ...{ revision, createdAt, author, reason, result, failure: plainText(why || '') },
       ...(commit && { commit }),
       ...(evidence && { evidence }),
     };

@@ -17,6 +17,8 @@ export const uploadKey = (service: string, sha256: string): string => `uploads/$
 /** An upload as stored, key `uploads/<service>/<sha256>`. Its content is in `UploadFiles`. */
 export interface UploadRecord {
   readonly reference: string;
+  /** Absent: the client gave none. */
+  readonly fileName?: string;
   readonly service: string;
   readonly sha256: string;
   readonly bytes: number;

@@ -5,6 +5,7 @@ import {
   isChecksum,
   type OperationInput,
   type OperationOutput,
+  plainText,
   type SerialQueue,
   ShoalError,
   scopeListHas,
@@ -75,13 +76,14 @@ export class Uploads {
 
   /** Lists a stored file as an upload of a service, and returns its reference. */
   async record(
-    { service, name, sha256, bytes }: OperationInput<'upload.add'>,
+    { service, name, fileName, sha256, bytes }: OperationInput<'upload.add'>,
     caller: Caller,
   ): Promise<string> {
     const { store, queue, now } = this.#deps;
     const reference = `${name}@sha256:${sha256}`;
     const record: UploadRecord = {
       reference,
+      ...(fileName && { fileName: plainText(fileName, 255) }),
       service,
       sha256,
       bytes,

@@ -5697,6 +5697,11 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
         type: 'string',
         description: "The value for the service's parameter `upload`: `shop.tar.gz@sha256:HEX`.",
       },
+      fileName: {
+        type: 'string',
+        description:
+          'The name of the file that was uploaded. Absent for a folder, and if the client gave none.',
+      },
       service: { type: 'string' },
       sha256: { type: 'string' },
       bytes: { type: 'integer' },
@@ -5767,6 +5772,10 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
         type: 'string',
         description:
           'The short reference of its upload, its image, or the file name in its URL; empty: it has none.',
+      },
+      fileName: {
+        type: 'string',
+        description: "The name of the file that was uploaded. Absent: it isn't known.",
       },
       result: {
         type: 'string',
@@ -10667,6 +10676,11 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
           type: 'string',
           description: "The file's name on the nodes. They unpack `.tar`, `.tar.gz`, `.tgz` and `.zip`.",
           pattern: '^\\w[\\w.-]{0,99}$',
+        },
+        fileName: {
+          type: 'string',
+          description: 'The name that the file has for its author, which tells builds apart.',
+          maxLength: 255,
         },
       },
       required: ['service', 'sha256', 'bytes', 'name'],
