@@ -78,7 +78,14 @@ test('rules are added to a route on the demo', { skip: needs('chromium', 'nginx'
     await search.press('Enter');
     await site.getByRole('button', { name: 'Rate limit', exact: true }).waitFor();
     t.equal(await page.getByLabel('Listen port').count(), 0);
-    t.equal(await button(page, /^More settings/).count(), 0);
+    t.ok(
+      await page.getByRole('group', { name: 'Protection', exact: true }).isVisible(),
+      'by its description',
+    );
+    t.ok(
+      await site.getByRole('group', { name: 'Hosts', exact: true }).isVisible(),
+      'an entry can be recognized',
+    );
     await checkLooks(t, page, 'form-search');
     await search.fill('no such thing at all, qq');
     await page.getByText('No setting has these words.').waitFor();

@@ -54,7 +54,11 @@ test("a service's page", { skip: needs('chromium') }, async (t) => {
     },
     'status.get': (input) => ({
       ...(cluster['status.get'] as NonNullable<Answers['status.get']>)(input),
-      dataBackups: ['db', 'shop'].map((service) => ({ service, state: 'ok', lastAt: Date.now() - 7_200_000 })),
+      dataBackups: ['db', 'shop'].map((service) => ({
+        service,
+        state: 'ok',
+        lastAt: Date.now() - 7_200_000,
+      })),
       drills: ['db', 'shop'].map((service) => ({
         ...{ service, state: 'idle', verdict: last },
         last: service === 'db' ? last : { ...last, applications: [] },

@@ -77,6 +77,8 @@ function SettingField(props: FieldProps): JSX.Element {
 interface PropertyFieldsProps {
   /** The mapping's name. */
   readonly label: string;
+  /** It is one of several alike, so a search leaves its first value to tell them apart. */
+  readonly isEntry?: boolean;
   readonly schema: JsonSchema;
   readonly members: readonly Member[];
   readonly mistakes: readonly Mistake[];
@@ -102,8 +104,9 @@ export function PropertyFields(props: PropertyFieldsProps): JSX.Element {
     grouped.length > 0 && grouped.every((one) => keys.indexOf(one) < keys.indexOf(key));
   const inputs = new Map(members);
   const search = useContext(SettingSearch);
+  const first = props.isEntry ? keys.find((key) => inputs.has(key)) : undefined;
   const isKept = (key: string) =>
-    isFound(key, partSchema(schema, key), search) || mistakesAt(mistakes, key).length > 0;
+    key === first || isFound(key, partSchema(schema, key), search) || mistakesAt(mistakes, key).length > 0;
   const field = (key: string) =>
     isKept(key) && (
       <SettingField
@@ -312,6 +315,7 @@ function MappingField(props: FieldProps & { members: readonly Member[] }): JSX.E
       ) : (
         <PropertyFields
           label={label}
+          isEntry={props.name === ''}
           schema={schema}
           members={members}
           mistakes={mistakes}
