@@ -179,7 +179,8 @@ test('output is one log type, and Back leaves the page from a time field', {
     `history.pushState(null, '', '/logs?source=stdout&${range}'); dispatchEvent(new PopStateEvent('popstate'))`,
   );
   await loaded(page, 2);
-  const types = page.getByLabel('Log type');
+  const types = page.getByLabel('Log type', { exact: true });
+  t.equal(await button(page, 'Only log type Output').count(), 1);
   t.same(await types.getByRole('option', { name: /output/i }).allTextContents(), ['Output']);
   t.equal(await types.inputValue(), 'output');
   await page.getByLabel('To', { exact: true }).focus();

@@ -129,6 +129,7 @@ test("an owner releases her services while another team's canary waits", {
       new RegExp(`build.tar.gzrevision 6 by wim.*address${shopUrl}`),
     );
     t.equal(await textAt(shopUrl), 'two');
+    await region(page, 'Who may reach it').getByText('linked services outside your scope').waitFor();
     await checkLooks(t, page, 'release-history');
   });
 

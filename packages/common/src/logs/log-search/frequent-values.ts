@@ -1,4 +1,5 @@
 import type { LogLine } from '../../api/views/cluster-views.js';
+import { logTypeOf } from '../../words/log-words.js';
 
 /** The most frequent values of a field among some lines. */
 export interface FieldValues {
@@ -21,7 +22,9 @@ const leadingFields = ['level', 'status', 'method', 'path'];
 
 /** The origin of these lines, then their fields, the most common first; each with up to `most` values. */
 export function frequentValues(lines: readonly LogLine[], most: number): FieldValues[] {
-  const origins = lines.flatMap((line) => originFields.map((field) => [field, line[field]] as const));
+  const origins = lines.flatMap((line) =>
+    originFields.map((field) => [field, field === 'source' ? logTypeOf(line.source) : line[field]] as const),
+  );
   const parsed = lines.flatMap(({ fields }) => Object.entries(fields));
   const rank = ({ field }: FieldValues): number =>
     leadingFields.includes(field) ? leadingFields.indexOf(field) : leadingFields.length;

@@ -4,6 +4,7 @@ import { call } from '../../data/api/operations.js';
 import { visibleText } from '../../data/lib/names.js';
 import { duration } from '../../data/lib/time.js';
 import { usePoll } from '../../data/lib/use-poll.js';
+import { useRights } from '../../data/state/session.js';
 import { type Fact, FactList } from '../../ui/fact-list.js';
 import { GuideLink } from '../../ui/guide-link.js';
 import { ErrorNotice, Notice } from '../../ui/notice.js';
@@ -38,9 +39,12 @@ const portsText = (ports: readonly number[]) =>
 
 function Rules({ view }: { view: ServiceFirewallView }): JSX.Element {
   const { state, publicPorts, closedPorts, admits, closesInMs, visitors } = view;
+  // The controller leaves out what is outside the user's scope.
+  const isPartial = useRights().scope !== undefined;
+  const admitted = isPartial ? [...admits, 'linked services outside your scope, if any'] : admits;
   const facts: Fact[] = [];
   if (publicPorts.length > 0) facts.push([portsText(publicPorts), 'anyone']);
-  if (closedPorts.length > 0) facts.push([portsText(closedPorts), admits.join(', ') || 'no other service']);
+  if (closedPorts.length > 0) facts.push([portsText(closedPorts), admitted.join(', ') || 'no other service']);
   // Scanners would bury the rest.
   const known = visitors.filter(({ isInternet, outcome }) => !isInternet || outcome === 'recorded');
   const willClose = closesInMs && !visitors.some(({ outcome }) => outcome === 'recorded');
