@@ -9,6 +9,7 @@ export { withoutJsonComments } from '../base/config/json-comments.js';
 export * from '../base/maps.js';
 export * from '../base/text/listed.js';
 export * from '../base/text/typed-text.js';
+export { logTypeOf } from '../logs/log-search/log-type.js';
 export { grpcStatusOf } from '../logs/traffic/grpc-status.js';
 export { schemaAt } from '../model/blueprint/schema-places.js';
 export {

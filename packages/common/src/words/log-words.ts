@@ -1,3 +1,5 @@
+import { logTypeOf } from '../logs/log-search/log-type.js';
+
 const sourceTitles: ReadonlyMap<string, string> = new Map([
   ['access', 'Access log'],
   ['error', 'Error log'],
@@ -9,11 +11,6 @@ const sourceTitles: ReadonlyMap<string, string> = new Map([
   ['patroni', 'Patroni log'],
   ['postgresql', 'PostgreSQL log'],
 ]);
-
-/** The type that a source is filtered by. Blueprints call a program's output `output` or `stdout`, which is one type. */
-export function logTypeOf(source: string): string {
-  return source === 'stdout' ? 'output' : source;
-}
 
 /** The name that people know for a blueprint's log source: `Access log` for `access`, `Access log 2` for `access-2`. */
 export function logSourceTitle(source: string): string {

@@ -1,5 +1,5 @@
 import type { LogLine } from '../../api/views/cluster-views.js';
-import { logTypeOf } from '../../words/log-words.js';
+import { logTypeOf } from './log-type.js';
 
 /** The most frequent values of a field among some lines. */
 export interface FieldValues {
