@@ -25,9 +25,8 @@ interface Logic {
   ): { tone: string; first?: Notice; others: readonly Notice[]; problems: number };
   noticeParts(notice: object): object;
   localText(notice: object, now: number): string;
-  serviceState(service: object): string;
   sortServices(services: readonly object[]): readonly { name: string }[];
-  memberWords(members: object): string;
+  memberWords(service: object): string;
   groupBackends(backends: readonly object[]): readonly object[];
   filterNodes(nodes: readonly object[], filter: object): readonly { name: string }[];
   groupNodes(nodes: readonly object[]): readonly { heading?: string; rows: readonly { name: string }[] }[];
@@ -70,7 +69,7 @@ test('a step that has just begun looks neither like a drop nor like an outage', 
   const failed = [...points.slice(0, 2), { ...step(20_000, 1, 0, 1), errors: 1, errorRate: 1 }];
   t.ok((logic.errorRates(failed, steps).at(-1)?.[1] ?? 1) < 0.01, 'one error in the first request');
   t.equal(logic.latencies(failed, steps, 'p95').length, 2, 'a single request has no percentile');
-  t.same(logic.errorRates([step(0, 0)], steps), [[0, 0]], 'no requests, no errors');
+  t.same(logic.errorRates([step(0, 0)], steps), [], 'without requests, the share is unknown');
 });
 
 test('steps without status classes are drawn as unknown, not as 0', async (t) => {
@@ -123,11 +122,14 @@ test('the verdict begins with the most severe problem', async (t) => {
   });
   t.match(verdict([], [notice('warning')]), { tone: 'good' }, 'the license has its own banner');
   t.match(verdict([], [notice('critical')]), { tone: 'bad' });
-  const above = (notices: object[], errorRate: number) =>
-    logic.verdictOf({ notices: [], license: { warnings: [] } }, [
-      { notices, traffic: { requests: 100, errorRate } },
-    ]).tone;
-  t.same([above([], 0), above([notice('warning')], 0), above([], 0.2)], ['good', 'warn', 'warn']);
+  const above = (service: object) =>
+    logic.verdictOf({ notices: [], license: { warnings: [] } }, [service]).tone;
+  t.same(
+    [{ notices: [] }, { notices: [notice('warning')] }, { causes: [notice('critical')], notices: [] }].map(
+      above,
+    ),
+    ['good', 'warn', 'bad'],
+  );
 });
 
 test('the verdict names causes, and leaves out what they explain', async (t) => {
@@ -159,30 +161,26 @@ test('the beginning of a problem is shown in the time zone of the user', async (
 });
 
 test('services with problems come first', async (t) => {
-  const service = (name: string, members: object, notices: readonly object[] = []) => ({
-    ...{
-      name,
-      members,
-      notices,
-      traffic: figures({ perSecond: 10, errorRate: name === 'passes' ? 0.1 : 0 }),
-    },
-  });
-  const all = [
-    service('web-10', { serving: 2 }),
-    service('web-9', { serving: 2 }),
-    service('lost', { offline: 1, unhealthy: 1 }),
-    service('partly', { serving: 1, offline: 1 }),
-    service('new', { missing: 2 }),
-    service('passes', { serving: 1 }),
-    service('slow', { serving: 1 }, [{ severity: 'critical' }]),
-    service('unused', {}),
-  ];
+  const verdicts = {
+    'web-10': 'healthy',
+    'web-9': 'healthy',
+    lost: 'down',
+    lb: 'affected',
+    new: 'changing',
+    shop: 'failing',
+    unused: 'empty',
+  };
+  const all = Object.entries(verdicts).map(([name, verdict]) => ({ name, verdict }));
   t.same(
     logic.sortServices(all).map(({ name }) => name),
-    ['lost', 'slow', 'partly', 'passes', 'new', 'web-9', 'web-10', 'unused'],
+    ['lost', 'shop', 'lb', 'new', 'web-9', 'web-10', 'unused'],
   );
-  t.equal(logic.memberWords({ serving: 3, offline: 1 }), '3 of 4 healthy, 1 offline');
-  t.equal(logic.memberWords({ serving: 3 }), '3 healthy');
+  const members = { serving: 3, offline: 1 };
+  t.equal(
+    logic.memberWords({ members, serving: { healthy: 2, failing: 1 } }),
+    '2 of 4 healthy, 1 failing, 1 offline',
+  );
+  t.equal(logic.memberWords({ members: { serving: 3 }, serving: { healthy: 3 } }), '3 healthy');
 });
 
 test('a backend has the worst state that a load balancer sees', async (t) => {

@@ -21,6 +21,7 @@ function shop(trouble: Trouble): ServiceView {
     const isOffline = trouble === 'backend' && node === 'gw-10';
     return {
       ...{ node, site: siteOf(node), state: isOffline ? 'offline' : 'serving' },
+      health: isOffline ? 'failing' : 'healthy',
       reason: isOffline ? 'other nodes can’t reach the host' : '',
       since: isOffline ? Date.now() - 9 * minute : null,
       traffic: figures(trafficOf(node, trouble)),
@@ -39,6 +40,8 @@ function shop(trouble: Trouble): ServiceView {
   );
   return {
     ...{ name: 'shop', blueprint: 'nginx@1.1.0', hasTraffic: true, nodes, backends },
+    verdict: trouble === 'backend' ? 'failing' : 'healthy',
+    serving: { healthy: trouble === 'backend' ? 9 : 10 },
     members: trouble === 'backend' ? { serving: 9, offline: 1 } : { serving: 10 },
     traffic: figures({ perSecond: 305, errorRate: trouble === 'backend' ? 0.021 : 0.0004 }),
     notices: noticesOf(trouble).filter(({ subject }) => subject.name === 'shop'),
@@ -47,12 +50,13 @@ function shop(trouble: Trouble): ServiceView {
 
 function edge(trouble: Trouble): ServiceView {
   const member = (node: string): ServiceMember => ({
-    ...{ node, site: siteOf(node), state: 'serving', reason: '', since: null },
+    ...{ node, site: siteOf(node), state: 'serving', health: 'healthy', reason: '', since: null },
     traffic: figures({ perSecond: 152, errorRate: 0.0005 }),
   });
   return {
     ...{ name: 'edge', blueprint: 'haproxy@1.1.0', hasTraffic: true, members: { serving: 2 }, notices: [] },
     traffic: figures({ perSecond: 305, errorRate: 0.0005 }),
+    ...{ verdict: 'healthy', serving: { healthy: 2 } },
     nodes: balancers.map(member),
     backends: shop(trouble).backends,
   };
@@ -62,8 +66,10 @@ function auth(): ServiceView {
   const traffic = figures({ perSecond: 0 });
   return {
     ...{ name: 'auth', blueprint: 'keycloak@1.1.0', hasTraffic: false, members: { serving: 1 }, notices: [] },
-    ...{ traffic, backends: [] },
-    nodes: [{ node: 'gw-1', site: 'lisbon', state: 'serving', reason: '', since: null, traffic }],
+    ...{ traffic, backends: [], verdict: 'healthy', serving: { healthy: 1 } },
+    nodes: [
+      { node: 'gw-1', site: 'lisbon', state: 'serving', health: 'healthy', reason: '', since: null, traffic },
+    ],
   };
 }
 

@@ -129,6 +129,7 @@ export const cases: Readonly<Record<string, Case>> = {
   'consumer.create': failing(/^consumer-exists$/, { names: ['partner'] }),
   'consumer.rotate': failing(/^consumer-unknown$/, nobody),
   'consumer.revoke': failing(/^consumer-unknown$/, nobody),
+  'alert.list-incidents': plain,
   'alert.list-silences': plain,
   'alert.silence': { aim: ({ node, service }) => ({ node, service, reason: 'Work' }) },
   'alert.unsilence': {

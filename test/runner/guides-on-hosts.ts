@@ -4,7 +4,7 @@ export const guidesOnHosts = {
   routes: 'virtual-hosts access headers canaries floods maintenance-page consumers',
   keys: 'import-certificate internal-tls cluster-ca signing-keys',
   apps: 'deploy static-sites tasks migrations workers one-instance service-commands remove-service',
-  operations: 'drift troubleshooting logs outages log-files busy-logs first-blueprint',
+  operations: 'drift troubleshooting incidents logs outages log-files busy-logs first-blueprint',
   postgresql: 'postgresql postgresql-backups postgresql-recovery database-password applications',
   redis: 'redis redis-backups redis-recovery',
   directory: 'openldap openldap-import openldap-recovery files files-recovery',

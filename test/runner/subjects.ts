@@ -231,10 +231,14 @@ export const subjects: readonly Subject[] = [
   ),
   subject(
     [
-      controller('serve/topology/ observe/causes/'),
-      ['packages/console/src/observe/', 'test/lab/subjects/console/map-shop.py'],
+      controller('serve/topology/ observe/causes/ observe/alerts/incidents/'),
+      [
+        'packages/console/src/observe/',
+        'test/lab/subjects/console/map-shop.py',
+        'test/lab/subjects/console/incident-app.py',
+      ],
     ],
-    [lab('console/console-map.')],
+    [lab('console/console-map. console/console-incidents.')],
   ),
   subject(
     [controller('changes/routes/'), common('api/routing. model/balancers/list-routes.')],

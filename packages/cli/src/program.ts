@@ -26,6 +26,7 @@ import { addRolloutCommands } from './commands/fleet/rollout.js';
 import { addSigningKeyCommands } from './commands/fleet/signing-key.js';
 import { addAlertCommands } from './commands/observe/alert.js';
 import { addEventsCommand } from './commands/observe/events.js';
+import { addIncidentCommands } from './commands/observe/incident.js';
 import { addLogsCommand } from './commands/observe/logs.js';
 import { addStatsCommand } from './commands/observe/stats.js';
 import { addTrafficCommand } from './commands/observe/traffic.js';
@@ -127,6 +128,7 @@ export function createProgram(): Command {
   addLogsCommand(program);
   addStatsCommand(program);
   addBackupCommands(program);
+  addIncidentCommands(program);
   addAlertCommands(program);
   addSettingsCommands(program);
   addUnderAttackCommands(program);

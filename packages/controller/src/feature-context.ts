@@ -5,6 +5,7 @@ import type { Takeover } from './fleet/takeover/takeover.js';
 import type { CoreModules } from './leader-core.js';
 import type { GossipDeps, LeaderGossip } from './leader-gossip.js';
 import type { Balancing } from './observe/alerts/conditions/silent-logs.js';
+import type { Causes } from './observe/causes/causes.js';
 import type { Exports } from './observe/export/exports.js';
 import type { History } from './observe/history/history.js';
 import type { RecentTraffic } from './observe/telemetry/storage.js';
@@ -48,6 +49,8 @@ export interface FeatureContext
   readonly conditions: () => Promise<readonly Condition[]>;
   /** The notices of the status, without those of alerts. Not while features open. */
   readonly statusNotices: () => Promise<readonly Notice[]>;
+  /** The judgment of the whole cluster. Not while features open. */
+  readonly causes: () => Promise<Causes>;
   /** Runs operations with their audit records. Not while features open. */
   readonly operations: () => Dispatcher;
   /** The active revision, and the newest unless it was rolled back. */

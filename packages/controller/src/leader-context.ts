@@ -16,7 +16,7 @@ import { balancingOf } from './serve/status/service-backends.js';
 /** The context of features, without what needs all of them. */
 export type LeaderContext = Omit<
   FeatureContext,
-  'alertCodes' | 'conditions' | 'statusNotices' | 'operations'
+  'alertCodes' | 'conditions' | 'statusNotices' | 'causes' | 'operations'
 > &
   Pick<ProcessModules, 'config'>;
 

@@ -28,9 +28,9 @@ export interface LeaderApi extends Pick<OpenFeatures<unknown>, 'addRoutes' | 'se
 /** All parts of a leader. */
 export type LeaderModules = FeatureModules & Views;
 
-interface Views
-  extends Pick<CoreOperationDeps, 'services' | 'topology' | 'canary' | 'liveTraffic' | 'listControllers'> {
+interface Views extends Pick<CoreOperationDeps, 'services' | 'canary' | 'liveTraffic' | 'listControllers'> {
   readonly status: ClusterStatus;
+  readonly topology: ClusterTopology;
 }
 
 /** Opens the features, and the operations and metrics on them. */
@@ -45,6 +45,7 @@ export async function openFeatures(
       alertCodes: features.alertCodes,
       conditions: () => opened.conditions(),
       statusNotices: () => parts.status.noticesForAlerts(),
+      causes: () => parts.topology.causes(),
       operations: () => dispatcher,
     },
     stops,
@@ -75,17 +76,18 @@ function createViews(
       ? soleController(takeover.view(), config.name, startedAt)
       : listControllers({ roster, etcdHealth: () => etcdHealth?.() });
   const topology = new ClusterTopology(parts);
+  const causes = topology.causes.bind(topology);
   return {
     topology,
     status: new ClusterStatus({
       ...parts,
       notices,
-      causes: (scope) => topology.causes(scope),
+      causes,
       failures: new ContainedFailures(parts.logger),
       listControllers: list,
       hosts: () => hostConditions(parts),
     }),
-    services: new Services(parts),
+    services: new Services({ ...parts, causes }),
     canary: new CanaryComparison(parts),
     liveTraffic: new LiveTraffic(nodes, now),
     listControllers: list,

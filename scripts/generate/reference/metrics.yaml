@@ -219,7 +219,7 @@
     shoal_clock_offset_seconds{host}: How far a connected node's clock is ahead of the controller's. It is negative if the node's clock is behind.
     shoal_udp_blocked_members{host}: The number of gossip members that this host reaches over TCP, but not over UDP. `host` is a node's name or `controller`.
     shoal_data_free_bytes{host}: The free space on the disk of Shoal's data directory. `host` is a node's name or `controller`.
-    shoal_alerts{code,severity,kind,name}: A series for each active [alert](docs/reference/notices.md). `kind` and `name` say what it is about, such as a node or a service.
+    shoal_alerts{code,severity,kind,name}: A series for each active [alert](docs/reference/notices.md). An [incident](docs/guides/incidents.md) is one, under its cause. `kind` and `name` say what it is about, such as a node or a service.
     shoal_service_certificate_expires_seconds{service}: The earliest expiry among the certificate files that the service uses.
     shoal_certificate_expires_seconds{certificate}: When a [certificate](docs/guides/https.md) expires. If each node has its own from the cluster's CA, this is the earliest expiry.
     shoal_certificate_renews{certificate}: 1 while the certificate's automatic renewal is on schedule.

@@ -16,10 +16,6 @@ Requests:
       [Find out why requests fail](docs/guides/troubleshooting.md). Requests that broke off or hung have another status in
       the log; `shoal traffic --by route` shows their routes.
     rules: [ShoalErrorsHigh]
-  errors-recent:
-    shows: ["… requests failed in the last minute"]
-    means: The console shows this for a service that had many errors in the last minute, but has no alert now.
-    remedy: If the fault is over, the notice ends within a minute. Otherwise, see [errors-high](#errors-high).
   client-errors-high:
     shows: ["… of requests get 4xx, on routes that answered with 2xx before"]
     means: >-

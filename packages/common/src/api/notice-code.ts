@@ -60,7 +60,6 @@ export type NoticeCode =
   | 'drill-overdue'
   | 'encryption-pending'
   | 'errors-high'
-  | 'errors-recent'
   | 'etcd-certificate-expired'
   | 'etcd-certificate-expiring'
   | 'etcd-full'

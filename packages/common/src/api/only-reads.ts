@@ -5,7 +5,7 @@ const reads: ReadonlySet<string> = new Set([
   ...['get', 'list', 'search', 'query', 'diff', 'edit', 'plan', 'status', 'preview', 'verify', 'download'],
   ...['check-drain', 'check-removal', 'list-defaults', 'list-updates', 'plan-update', 'balancers', 'report'],
   ...['ca', 'histogram', 'latest', 'output', 'patch', 'recipient', 'runs', 'sessions', 'setup', 'usage'],
-  'list-silences',
+  ...['list-incidents', 'list-silences'],
 ]);
 
 /** Whether an operation's name shows that it changes nothing, so that it can be repeated. */

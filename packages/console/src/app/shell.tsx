@@ -27,6 +27,7 @@ import { ControllersPage } from '../pages/controllers-page.js';
 import { EventsPage } from '../pages/events-page.js';
 import { GitPage } from '../pages/git-page.js';
 import { GossipKeysPage } from '../pages/gossip-keys-page.js';
+import { IncidentPage } from '../pages/incident-page.js';
 import { LicensePage } from '../pages/license-page.js';
 import { LogsPage } from '../pages/logs-page.js';
 import { MaintenancePage } from '../pages/maintenance-page.js';
@@ -87,6 +88,7 @@ const routes: readonly (readonly [pattern: string, page: ComponentType<PageProps
   ['/protection', ProtectionPage, 'guides/bans.md'],
   ['/certificates', CertificatesPage, 'guides/https.md'],
   ['/certificates/:name', CertificatePage, 'guides/https.md'],
+  ['/incidents/:id', IncidentPage, 'guides/incidents.md'],
   ['/alerts', AlertsPage, 'guides/alerts.md'],
   ['/backups', BackupsPage, 'guides/backups.md'],
   ['/controllers', ControllersPage, 'guides/controllers.md'],

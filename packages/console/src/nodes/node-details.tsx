@@ -80,6 +80,9 @@ export function Services({
             <span class="pair">
               <span class="muted">health</span> <WordBadge word={service.health} stale={stale} />
             </span>
+            {node.failing?.includes(service.service) && (
+              <WordBadge word="failing" title="It passes its health check, but its clients get errors" />
+            )}
             {node.draining.includes(service.service) && (
               <WordBadge word="draining" title="Load balancers send no new requests here" stale={stale} />
             )}

@@ -1,4 +1,5 @@
-import type { NodeView, ServiceStatusView } from '@shoal/common';
+import type { NodeView } from '@shoal/common';
+import { nodeVerdict } from '@shoal/common/words';
 import type { JSX } from 'preact';
 import { useMemo } from 'preact/hooks';
 import { call } from '../data/api/operations.js';
@@ -18,7 +19,7 @@ const first: readonly Column<NodeView>[] = [
     kind: 'status',
     cell: (node) => (
       <>
-        <NodeBadge status={node.status} /> <DriftMark node={node} /> <DrainMark node={node} />
+        <NodeBadge status={nodeVerdict(node)} /> <DriftMark node={node} /> <DrainMark node={node} />
       </>
     ),
   },
@@ -29,7 +30,7 @@ const first: readonly Column<NodeView>[] = [
   {
     heading: 'Services',
     class: 'cell-services',
-    cell: ({ services, connected }) => <Services services={services} stale={!connected} />,
+    cell: (node) => <Services node={node} />,
   },
 ];
 
@@ -84,23 +85,18 @@ function RevisionCell({ node }: { node: NodeView }): JSX.Element {
   );
 }
 
-/** The state of each service. `stale`: the node is offline, and these are the last known states. */
-function Services({
-  services,
-  stale,
-}: {
-  services: readonly ServiceStatusView[];
-  stale: boolean;
-}): JSX.Element {
+/** The state of each service. For an offline node, the last known states. */
+function Services({ node: { services, connected, failing } }: { node: NodeView }): JSX.Element {
   if (services.length === 0) return <span class="muted">none</span>;
   return (
     <ul class="inline-list">
       {services.map(({ service, health, process, detail }) => {
-        const state = health === 'unknown' ? process : health;
+        const reported = health === 'unknown' ? process : health;
+        const state = failing?.includes(service) ? 'failing' : reported;
         return (
           <li key={service}>
             {service}
-            <WordBadge word={state} title={detail || state} stale={stale} />
+            <WordBadge word={state} title={detail || state} stale={!connected} />
           </li>
         );
       })}

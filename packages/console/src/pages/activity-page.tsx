@@ -11,6 +11,7 @@ import { JoinHelp } from '../nodes/join-help.js';
 import { Checklist } from '../observe/activity/checklist.js';
 import { verdictOf } from '../observe/activity/verdict.js';
 import { OtherNotices, VerdictDetails, VerdictTitle } from '../observe/activity/verdict-head.js';
+import { OpenIncidents } from '../observe/alerts/open-incidents.js';
 import { RecentEvents } from '../observe/events/recent-events.js';
 import { MapPanel } from '../observe/map/map-panel.js';
 import { useTopology } from '../observe/map/use-topology.js';
@@ -72,6 +73,7 @@ export function ActivityPage({ user }: PageProps): JSX.Element {
     >
       {topology.data?.vertices.length !== 0 && <MapPanel topology={topology} />}
       {services?.[0]?.trafficSince !== undefined && <p class="hint">{newLeaderText}</p>}
+      {status?.causes && <OpenIncidents />}
       {!isUnknown && <OtherNotices verdict={verdict} />}
       {checklist}
       {isEmpty ? (

@@ -1,4 +1,5 @@
 import type { NodeView } from '@shoal/common';
+import { nodeVerdict } from '@shoal/common/words';
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import { offlineReason } from '../data/lib/node-summary.js';
@@ -16,6 +17,7 @@ import { ReaddressNode, RenameNode } from '../nodes/node-names.js';
 import { NodeSteps } from '../nodes/node-steps.js';
 import { ExpiryNotice } from '../nodes/readmit.js';
 import { RemoveNode } from '../nodes/remove-node.js';
+import { OpenIncidents } from '../observe/alerts/open-incidents.js';
 import { ChartPanel } from '../observe/charts/chart-panel.js';
 import { NodeLogs } from '../observe/logs/node-logs.js';
 import { Failure } from '../ui/failure.js';
@@ -84,6 +86,7 @@ function NodeContent({ node, isAdmin, mayOperate, onRename }: NodeContentProps):
   const drainsServices = hasWholeNode
     ? node.services.length > 1 && node.drainAsked.length === 0
     : !node.drainAsked.includes('*');
+  const status = nodeVerdict(node);
   const actions = (
     <>
       {mayAdopt && node.connected && (
@@ -118,14 +121,13 @@ function NodeContent({ node, isAdmin, mayOperate, onRename }: NodeContentProps):
       title={node.name}
       heading={
         <>
-          {node.name} <NodeBadge status={node.status} />
+          {node.name} <NodeBadge status={status} />
         </>
       }
       actions={actions}
     >
-      {node.status !== 'ok' && (
-        <p class="lead muted">{offlineReason(node) ?? nodeLook(node.status).meaning}.</p>
-      )}
+      {status !== 'ok' && <p class="lead muted">{offlineReason(node) ?? nodeLook(status).meaning}.</p>}
+      {status !== 'ok' && <OpenIncidents node={node.name} />}
       {node.failed !== null && (
         <Failure
           failure={node.failed.failure}

@@ -1,5 +1,5 @@
 import type { NodeView } from '@shoal/common';
-import { cleanHost } from '@shoal/common/words';
+import { cleanHost, nodeVerdict } from '@shoal/common/words';
 import type { JSX } from 'preact';
 import { useMemo, useState } from 'preact/hooks';
 import { count } from '../data/lib/format.js';
@@ -54,12 +54,12 @@ function NodeList({ nodes }: { nodes: readonly NodeView[] }): JSX.Element {
     [nodes, search, site, service],
   );
   const groups = useMemo(
-    () => groupNodes(status === '' ? listed : listed.filter((node) => node.status === status)),
+    () => groupNodes(status === '' ? listed : listed.filter((node) => nodeVerdict(node) === status)),
     [listed, status],
   );
   const length = groups.reduce((sum, { rows }) => sum + rows.length, 0);
   const { shown, rest } = useScrolledRows(length, [search, site, service, status].join('\n'));
-  const ok = nodes.filter((node) => node.status === 'ok').length;
+  const ok = nodes.filter((node) => nodeVerdict(node) === 'ok').length;
   return (
     <>
       <p role="status" class="muted">
@@ -106,7 +106,7 @@ interface StatusFilterProps {
 /** Filters by status, if the nodes have different ones. */
 function StatusFilter({ nodes, only, onChange }: StatusFilterProps): JSX.Element | null {
   const numbers = new Map<string, number>();
-  for (const { status } of nodes) numbers.set(status, (numbers.get(status) ?? 0) + 1);
+  for (const status of nodes.map(nodeVerdict)) numbers.set(status, (numbers.get(status) ?? 0) + 1);
   const states = nodeUrgency.filter((status) => numbers.has(status) || status === only);
   if (states.length < 2 && only === '') return null;
   return (

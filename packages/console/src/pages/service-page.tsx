@@ -1,5 +1,5 @@
 import type { ServiceView } from '@shoal/common';
-import { newLeaderText } from '@shoal/common/words';
+import { causesFirst, newLeaderText } from '@shoal/common/words';
 import type { JSX } from 'preact';
 import { useMemo } from 'preact/hooks';
 import { releasedWith } from '../changes/releases/builds.js';
@@ -14,6 +14,7 @@ import { may } from '../data/state/roles.js';
 import { logsPath, servicePath } from '../data/state/router.js';
 import { type PageProps, useRights } from '../data/state/session.js';
 import { RoutesPanel } from '../edge/routes/routes-panel.js';
+import { OpenIncidents } from '../observe/alerts/open-incidents.js';
 import { RecentEvents } from '../observe/events/recent-events.js';
 import { ServiceMap } from '../observe/map/map-panel.js';
 import { AboutService } from '../observe/services/about-service.js';
@@ -101,7 +102,8 @@ function ServiceContent({ service }: { service: ServiceView }): JSX.Element {
         </>
       }
     >
-      <NoticeList notices={service.notices} />
+      <NoticeList notices={causesFirst(service)} />
+      {service.causes && <OpenIncidents service={name} />}
       <div class="columns">
         <AboutService
           service={service}

@@ -53,7 +53,7 @@ function ActionText({ action, plain }: { action: NoticeAction; plain: boolean })
 
 function mayOpen({ role, scope }: Rights, link: string): boolean {
   if (link.startsWith('/license?')) return may(role, 'admin');
-  if (link === '/backups' || link === '/alerts' || link === '/single-sign-on') return may(role, 'admin');
+  if (link === '/backups' || link === '/single-sign-on') return may(role, 'admin');
   if (link.startsWith('/recovery')) return may(role, 'operator') && scope === undefined;
   return !link.startsWith('/apply') || may(role, 'operator');
 }

@@ -34,7 +34,7 @@ const nodeLooks: Readonly<Record<NodeView['status'], Look>> = {
   ok: look('good', 'check', 'healthy', 'Connected, up to date and healthy'),
   converging: look('busy', 'sync', 'converging', 'A change is being applied'),
   failed: look('warn', 'cross', 'change failed', 'The last change failed on this node'),
-  unhealthy: look('bad', 'alert', 'unhealthy', 'A service fails its health check'),
+  unhealthy: look('bad', 'alert', 'unhealthy', 'A service fails its health check or its requests'),
   behind: look('warn', 'behind', 'behind', 'Not up to date, and no change is in progress'),
   drifted: look('warn', 'alert', 'drifted', 'Something was changed on the host since the last rollout'),
   unreachable: look(
@@ -198,6 +198,7 @@ const serviceTones: Readonly<Record<string, readonly [Tone, IconName]>> = {
   active: ['good', 'check'],
   starting: ['busy', 'sync'],
   unhealthy: ['bad', 'alert'],
+  failing: ['bad', 'cross'],
   failed: ['bad', 'cross'],
   stopped: ['warn', 'minus'],
   used: ['quiet', 'check'],

@@ -28,7 +28,12 @@ t.test('an unhealthy service is one notice with details, and reaches a webhook',
   await until('a message', () => server.requests.length > 1);
   const text = /^Node a: web is unhealthy \(HTTP 502\), since .* UTC$/;
   const alert = { code: 'node-unhealthy', severity: 'critical', subject: { kind: 'node', name: 'a' }, text };
-  t.match(server.requests[1], { body: { cluster: 'shoal', alerts: [{ ...alert, status: 'active' }] } });
+  const sent = {
+    ...alert,
+    text: /^Service web is unhealthy on a, since .* UTC\. On a: HTTP 502/,
+    status: 'active',
+  };
+  t.match(server.requests[1], { body: { cluster: 'shoal', alerts: [sent] } });
   const { notices } = await status.view();
   t.match(notices, [alert]);
   t.equal(notices.length, 1);

@@ -2,6 +2,7 @@ import type { StatusView, TrafficView } from '@shoal/common';
 import t from 'tap';
 import { type Cluster, createCluster } from '../../cluster/cluster.js';
 import { startLabLoad } from '../../cluster/load.js';
+import { startWebhook, type WebhookMessage } from '../../cluster/webhook.js';
 import type { Host } from '../../machine/host.js';
 
 // A load balancer in front of three nginx, each with an application of its own speed. What operators see of their
@@ -9,7 +10,6 @@ import type { Host } from '../../machine/host.js';
 
 const requestsPerSecond = 300;
 const appPort = 9000;
-const messages = '/root/messages';
 /** A file with the share of requests that an application answers with 500. */
 const shareFile = '/run/failing-share';
 /** Shortest and longest time that the application takes on each node, in ms. */
@@ -32,17 +32,6 @@ createServer((request, response) => {
 }).listen(${appPort});
 `;
 
-const receiver = `
-import { appendFileSync } from 'node:fs';
-import { createServer } from 'node:http';
-createServer(async (request, response) => {
-  let body = '';
-  for await (const part of request) body += part;
-  appendFileSync('${messages}', JSON.stringify({ at: Date.now(), ...JSON.parse(body) }) + '\\n');
-  response.end();
-}).listen(${appPort});
-`;
-
 const spec = `
 cluster: shoal
 rollout: { gate: { observe: 0s } }
@@ -58,20 +47,15 @@ services:
     params: { service: shop, port: 8080, listenPort: 8000 }
 `;
 
+let messages: () => Promise<WebhookMessage[]>;
 let cluster: Cluster;
 let balancer: Host;
 let gateways: readonly Host[];
 
 t.before(async () => {
   cluster = await createCluster({ nodes: ['lb1', 'gw1', 'gw2', 'gw3'] });
-  const { controller, lab } = cluster;
   [balancer, ...gateways] = cluster.nodes as [Host, ...Host[]];
-  await run(controller, 'receiver', receiver);
-  const receivers = `[{ webhook: "http://127.0.0.1:${appPort}/" }]`;
-  await controller.exec(`echo 'alerts: { receivers: ${receivers} }' >> /etc/shoal/controller.yaml`);
-  await controller.exec('systemctl restart shoal-controller');
-  const up = async () => (await cluster.shoal(['status'], { check: false })).code === 0;
-  await lab.waitFor(up, { what: 'the controller with its receiver' });
+  messages = await startWebhook(cluster);
   for (const [index, gateway] of gateways.entries())
     await run(gateway, 'application', application, speeds[index]);
   await cluster.apply(spec, 'a balancer and three gateways');
@@ -126,7 +110,7 @@ t.test('percentiles over nodes of different speed match the access logs', async 
 });
 
 t.test('a backend that fails for some requests is named, sent to the receiver, and resolved', async (t) => {
-  const { lab, controller } = cluster;
+  const { lab } = cluster;
   const running = load();
   t.teardown(() => running.stop());
   await new Promise((resolve) => setTimeout(resolve, 5_000));
@@ -144,15 +128,10 @@ t.test('a backend that fails for some requests is named, sent to the receiver, a
   await lab.waitFor(isShown, { what: 'the failing backend in shoal status', timeoutMs: 60_000 });
   after('shown in shoal status');
 
-  const message = async (status: string) => {
-    const lines = (await controller.exec(`cat ${messages} || true`)).stdout
-      .trim()
-      .split('\n')
-      .filter(Boolean);
-    return lines
-      .map((line) => JSON.parse(line) as { at: number; text: string; alerts: { status: string }[] })
-      .find(({ text, alerts }) => names(text) && alerts.some((alert) => alert.status === status));
-  };
+  const message = async (status: string) =>
+    (await messages()).find(
+      ({ text, alerts }) => names(text) && alerts.some((alert) => alert.status === status),
+    );
   const arrives = async (status: string) => (await message(status)) !== undefined;
   await lab.waitFor(() => arrives('active'), { what: 'the alert at the receiver', timeoutMs: 90_000 });
   after('sent', (await message('active'))?.at);

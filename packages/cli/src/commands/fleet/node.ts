@@ -1,4 +1,5 @@
 import { listed, type NodeView, retryText, ShoalError } from '@shoal/common';
+import { nodeVerdict } from '@shoal/common/words';
 import type { Command } from 'commander';
 import { action, type CommandContext } from '../../terminal/context.js';
 import { failureLines } from '../../terminal/output/failure.js';
@@ -28,7 +29,8 @@ const wideColumns = ['DESIRED', 'FAILED', 'RUNNING', 'LEASE'];
 /** A node's services. If they need more than `room` characters, those with problems come first and the rest are counted. */
 function servicesText(n: NodeView, room: number): string {
   const all = n.services.map(
-    (s) => `${s.service}:${n.connected ? '' : 'was '}${s.health}${drainMark(n, s.service)}`,
+    (s) =>
+      `${s.service}:${n.connected ? '' : 'was '}${n.failing?.includes(s.service) ? 'failing' : s.health}${drainMark(n, s.service)}`,
   );
   if (all.join(' ').length <= room) return all.join(' ') || '-';
   const sorted = all.toSorted((a, b) => Number(a.endsWith(':healthy')) - Number(b.endsWith(':healthy')));
@@ -39,7 +41,7 @@ function servicesText(n: NodeView, room: number): string {
 function nodeColumns(paint: Palette, room: number): Column<NodeView>[] {
   return [
     { heading: 'NODE', cell: (n) => n.name },
-    { heading: 'STATUS', cell: (n) => paintStatus(n.status, paint) },
+    { heading: 'STATUS', cell: (n) => paintStatus(nodeVerdict(n), paint) },
     { heading: 'LOCATION', cell: (n) => n.site },
     { heading: 'ADDRESS', cell: (n) => n.address || '-' },
     {
@@ -100,7 +102,7 @@ function nodeDetail(n: NodeView, paint: Palette): string {
     ['node', paint.bold(n.name)],
     [
       'status',
-      `${paintStatus(n.status, paint)} (link ${n.connected ? 'up' : 'down'}, gossip ${n.member ?? 'unknown'})`,
+      `${paintStatus(nodeVerdict(n), paint)} (link ${n.connected ? 'up' : 'down'}, gossip ${n.member ?? 'unknown'})`,
     ],
     ['location', n.pendingSite ? `${n.site} (its move to ${n.pendingSite} needs approval)` : n.site],
     ...(n.labels === undefined ? [] : [['labels', n.labels.join(', ')]]),

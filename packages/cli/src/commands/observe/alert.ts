@@ -45,9 +45,9 @@ export function addAlertCommands(program: Command): void {
     .option('--for <duration>', 'How long the silence lasts, at most 30d (default: 2h)')
     .requiredOption('--reason <text>', 'Record why, for the others who are on call')
     .action(
-      action(async (context, { for: duration = '2h', ...flags }: SilenceFlags) => {
+      action(async (context, { for: duration, ...flags }: SilenceFlags) => {
         const made = await context.withClient((client) =>
-          client.call('alert.silence', { ...flags, duration }),
+          client.call('alert.silence', { ...flags, ...(duration !== undefined && { duration }) }),
         );
         context.show(made, () => `silenced ${silencedAlerts(made)} until ${localTime(made.endsAt)}\n`);
         if (!context.json) context.note(`To end it earlier: shoal alert unsilence ${made.id}`);

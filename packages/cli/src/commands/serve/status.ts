@@ -8,7 +8,7 @@ import { backupLine, dataBackupLine } from '../../terminal/output/backup.js';
 import { commitLines } from '../../terminal/output/git.js';
 import { licenseLine } from '../../terminal/output/license.js';
 import { localStatusText } from '../../terminal/output/local-status.js';
-import { causeLine, noticeLine } from '../../terminal/output/notice-line.js';
+import { causeLine, isEffect, noticeLine } from '../../terminal/output/notice-line.js';
 import { repeatsFailure, revisionText, rolloutLines } from '../../terminal/output/status-rollouts.js';
 import { lasting, type Palette, printable } from '../../terminal/output/text.js';
 import { localOption } from '../base/local-option.js';
@@ -56,7 +56,7 @@ function statusText(s: StatusView, paint: Palette): string {
   lines.push(...rolloutLines(s));
   for (const cause of s.causes ?? []) lines.push(causeLine(cause, paint));
   for (const notice of [...s.license.warnings, ...s.notices])
-    if (!repeatsFailure(notice)) lines.push(noticeLine(notice, paint));
+    if (!repeatsFailure(notice) && !isEffect(notice, s.causes)) lines.push(noticeLine(notice, paint));
   return `${lines.join('\n')}\n`;
 }
 

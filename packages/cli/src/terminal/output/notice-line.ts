@@ -12,3 +12,11 @@ export function causeLine(notice: Notice, paint: Palette): string {
   const word = notice.severity === 'critical' ? paint.bad('cause') : paint.warn('cause');
   return `${word}       ${printable(noticeText(notice))}`;
 }
+
+/** Whether it only reports that a service suffers from one of the `causes`, whose line names it too. */
+export function isEffect({ isExplained, subject }: Notice, causes: readonly Notice[] = []): boolean {
+  const isCause = causes.some(
+    (cause) => cause.subject.kind === 'service' && cause.subject.name === subject.name,
+  );
+  return isExplained === true && subject.kind === 'service' && !isCause;
+}

@@ -70,7 +70,9 @@ t.test('a service shows its problems first', async (t) => {
   const service: ServiceView = {
     name: 'web',
     blueprint: 'nginx@1.1.0',
+    verdict: 'warning',
     members: { offline: 1, serving: 2 },
+    serving: { healthy: 2 },
     hasTraffic: true,
     traffic: figures,
     notices: [
@@ -83,7 +85,17 @@ t.test('a service shows its problems first', async (t) => {
         actions: [],
       },
     ],
-    nodes: [{ node: 'n1', site: 's', state: 'offline', reason: 'gone', since: null, traffic: figures }],
+    nodes: [
+      {
+        node: 'n1',
+        site: 's',
+        state: 'offline',
+        health: 'failing',
+        reason: 'gone',
+        since: null,
+        traffic: figures,
+      },
+    ],
     backends: [],
   };
   const table = serviceTable([service], paint);

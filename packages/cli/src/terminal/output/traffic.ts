@@ -1,5 +1,6 @@
 import type { ServiceSummary, ServiceView, TrafficFigures, TrafficGroup, TrafficView } from '@shoal/common';
 import { latencyText, newLeaderText, noticeText, replicationText, statusShare } from '@shoal/common';
+import { causesFirst } from '@shoal/common/words';
 import { type Column, formatTable } from './table.js';
 import { ago, localTime, type Palette, printable } from './text.js';
 
@@ -102,9 +103,13 @@ export function trafficPeriodText({ since, until }: Pick<TrafficView, 'since' | 
   return `NOW/S is the current rate. The other figures cover ${period}.\n`;
 }
 
+function memberWord({ state, health }: ServiceView['nodes'][number]): string {
+  return state === 'serving' && (health === 'failing' || health === 'affected') ? health : state;
+}
+
 function paintState(state: string, paint: Palette): string {
   if (state === 'serving' || state === 'up') return paint.good(state);
-  return state === 'draining' || state === 'stopped' || state === 'missing' || state === 'unknown'
+  return ['affected', 'draining', 'stopped', 'missing', 'unknown'].includes(state)
     ? paint.warn(state)
     : paint.bad(state);
 }
@@ -115,10 +120,15 @@ function instancesOf({ members, count = 0 }: ServiceSummary): Readonly<Record<st
   return unplaced > 0 ? { ...members, [withoutNode]: unplaced } : members;
 }
 
-/** Members that don't serve, by state: `1 offline, 2 draining`. */
+/** Members that don't serve well: `1 offline, 2 draining`. */
 function problemText(service: ServiceSummary, paint: Palette): string {
-  const others = Object.entries(instancesOf(service)).filter(([state]) => state !== 'serving');
-  return others.map(([state, count]) => `${count} ${paintState(state, paint)}`).join(', ') || '-';
+  const others = Object.entries({ ...service.serving, ...instancesOf(service) }).filter(
+    ([state]) => state !== 'serving' && state !== 'healthy' && state !== 'unknown',
+  );
+  return (
+    others.map(([state, count]) => `${count} ${paintState(state, paint)}`).join(', ') ||
+    (service.verdict === 'affected' ? paint.warn('affected') : '-')
+  );
 }
 
 function servingText(service: ServiceSummary): string {
@@ -127,11 +137,13 @@ function servingText(service: ServiceSummary): string {
   return `${members['serving'] ?? 0}/${all}`;
 }
 
-function noticeLines({ notices }: ServiceSummary, paint: Palette): string[] {
-  return notices.map((notice) => {
+/** A cause that several services share is listed once. */
+function noticeLines(services: readonly ServiceSummary[], paint: Palette): string[] {
+  const lines = services.flatMap(causesFirst).map((notice) => {
     const word = notice.severity === 'critical' ? paint.bad('problem') : paint.warn('warning');
     return `${word}  ${printable(noticeText(notice))}\n`;
   });
+  return [...new Set(lines)];
 }
 
 function periodLine(service: ServiceSummary | undefined): string {
@@ -152,9 +164,7 @@ export function serviceTable(services: readonly ServiceSummary[], paint: Palette
     { heading: 'P95', cell: ({ traffic }) => latencyText(traffic.p95), right: true },
     { heading: 'PROBLEMS', cell: (service) => problemText(service, paint) },
   ]);
-  return [table, periodLine(services[0]), ...services.flatMap((service) => noticeLines(service, paint))].join(
-    '',
-  );
+  return [table, periodLine(services[0]), ...noticeLines(services, paint)].join('');
 }
 
 /** The answer of `shoal service show`. */
@@ -167,7 +177,7 @@ export function serviceText(service: ServiceView, paint: Palette): string {
   const members = formatTable(nodes, [
     { heading: 'NODE', cell: ({ node }) => node },
     { heading: 'LOCATION', cell: ({ site }) => printable(site) },
-    { heading: 'STATE', cell: ({ state }) => paintState(state, paint) },
+    { heading: 'STATE', cell: (member) => paintState(memberWord(member), paint) },
     ...(nodes.some((one) => replicationText(one) !== '')
       ? [{ heading: 'REPLICATION', cell: replicationText }]
       : []),
@@ -192,7 +202,7 @@ export function serviceText(service: ServiceView, paint: Palette): string {
     `${paint.bold(name)} (${blueprint}${about}), traffic of the last minute\n`,
     ...(service.addresses ?? []).map((address) => `  ${printable(address)}\n`),
     periodLine(service),
-    ...noticeLines(service, paint),
+    ...noticeLines([service], paint),
     `\n${members}`,
     ...(backends.length === 0 ? [] : [`\n${servers}`]),
     ...(reports.length === 0 ? [] : [`\nReports: shoal service report ${name} REPORT\n${offered}`]),

@@ -89,6 +89,9 @@ shoal audit --result refused -f # Follow refused attempts
 shoal audit --all --json > audit.jsonl # Export everything
 shoal audit verify
 shoal audit accept --reason 'Restored from a backup'
+shoal incident ls
+shoal incident show
+shoal incident show 5d41402a
 shoal alert silence --node web-1 --for 4h --reason 'New disks'
 shoal alert silence --service db --alert data-not-backed-up --for 7d --reason 'The bucket is ordered'
 shoal alert silences

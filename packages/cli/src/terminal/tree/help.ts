@@ -31,6 +31,7 @@ const groups: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     task: 'Show and run migrations and scheduled jobs',
   },
   'Troubleshooting:': {
+    incident: 'Show faults with their cause and what may help',
     traffic: 'Show requests, errors and latency',
     events: 'Show what happened in the cluster',
     stats: 'Show CPU, memory, disk and network of nodes',

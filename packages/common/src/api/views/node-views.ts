@@ -177,6 +177,8 @@ export interface NodeView {
   readonly updates?: UpdatesView;
   /** Certificates of its services, the first to expire first. Absent if the agent doesn't report them. */
   readonly certificates?: readonly ServiceCertificateView[];
+  /** Services that pass their health checks here, but cause a fault. The node is shown as `unhealthy`. Absent: none. */
+  readonly failing?: readonly string[];
   /**
    * `ok`: connected, up to date and healthy; `converging`: a change is in progress; `failed`: the last change
    * failed after it had started, or the node runs nothing because of it; `behind`: not up to date, and no change is in progress; `drifted`: up to date, but something was

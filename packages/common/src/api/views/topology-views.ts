@@ -38,6 +38,8 @@ export interface TopologyVertex {
   /** A second line, such as the blueprint or further host names; may be empty. */
   readonly detail: string;
   readonly health: TopologyHealth;
+  /** Only for entries: their clients get no answer, or only errors. Absent: no. */
+  readonly isDown?: boolean;
   /** Absent: nothing measures it. */
   readonly traffic?: TrafficFigures;
   /** Only for entries: ids of the vertices to which the load balancer sends their requests. */

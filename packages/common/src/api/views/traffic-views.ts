@@ -3,6 +3,7 @@ import type { Integer, Timestamp } from '../../base/numbers.js';
 import type { ActionSummary } from '../../model/blueprint/action.js';
 import type { ChartDefinition } from '../../model/blueprint/blueprint.js';
 import type { ReportSummary } from '../../model/blueprint/report-views.js';
+import type { TopologyHealth } from './topology-views.js';
 
 /** Requests by the class of their status. 5xx are `errors`. */
 export interface StatusCounts {
@@ -93,7 +94,9 @@ export interface ServiceMember {
    * balancers don't know about it; `stopped`: by an operator.
    */
   readonly state: 'draining' | 'missing' | 'offline' | 'serving' | 'stopped' | 'unhealthy';
-  /** Why it isn't serving; empty if it is. */
+  /** As on the map. An instance can be `serving`, and still fail its requests. */
+  readonly health: TopologyHealth;
+  /** What is wrong, or why it isn't serving; may be empty. */
   readonly reason: string;
   readonly since: Timestamp | null;
   /** It takes the service's writes. Absent: it doesn't, or the service has no primary. */
@@ -125,6 +128,15 @@ export interface BackendView {
   readonly traffic: TrafficFigures;
 }
 
+/**
+ * The state of a service, from its health, its traffic and the services around it. `down`: no node serves it. `failing`: a
+ * fault begins here. `affected`: it suffers from a fault elsewhere. `warning`: something else needs attention. `changing`:
+ * nodes are drained, or don't run it yet. `stopped`: by an operator, on some or all nodes. `unknown`: no agent confirms
+ * that it runs. `empty`: it has no nodes.
+ */
+export type ServiceVerdict =
+  'down' | 'failing' | 'affected' | 'warning' | 'changing' | 'stopped' | 'unknown' | 'healthy' | 'empty';
+
 /** A service of the spec, with its traffic. */
 export interface ServiceSummary {
   readonly name: string;
@@ -132,8 +144,11 @@ export interface ServiceSummary {
   readonly blueprint: string;
   /** On how many nodes it should run. Absent: the spec selects its nodes. */
   readonly count?: Integer;
+  readonly verdict: ServiceVerdict;
   /** Number of members by `state`. */
   readonly members: Readonly<Record<string, Integer>>;
+  /** Number of the `serving` members by `health`. */
+  readonly serving: Readonly<Record<string, Integer>>;
   /** Its access log reports requests, so there are figures, and rollouts can judge them. */
   readonly hasTraffic: boolean;
   /** It calls services through a local proxy, or gets such calls. Absent: it doesn't. */
@@ -142,6 +157,8 @@ export interface ServiceSummary {
   readonly traffic: TrafficFigures;
   /** Only in the first minute of a new leader: traffic figures may cover no more than the time since then. */
   readonly trafficSince?: Timestamp;
+  /** The causes of the faults that begin here, or that it suffers from. Absent: none. */
+  readonly causes?: readonly Notice[];
   /** What needs attention. */
   readonly notices: readonly Notice[];
 }

@@ -53,7 +53,7 @@ export interface Notice {
   /** The time that it is about, such as the expiry of a license; null if there is none. */
   readonly at: Timestamp | null;
   readonly actions: readonly NoticeAction[];
-  /** Only in `status.get`: it repeats one of the `causes`, or reports its effect. Absent: no. */
+  /** Only beside `causes`: it repeats one of them, or reports its effect. Absent: no. */
   readonly isExplained?: boolean;
   /** Absent: the text quotes none, or it has no codes. */
   readonly failure?: QuotedFailure;

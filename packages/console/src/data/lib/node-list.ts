@@ -1,4 +1,5 @@
 import type { NodeView } from '@shoal/common';
+import { nodeVerdict } from '@shoal/common/words';
 import { compareNames } from './names.js';
 
 /** How urgent each status is, most urgent first. */
@@ -32,11 +33,12 @@ export function filterNodes(nodes: readonly NodeView[], filter: NodeFilter): rea
     .toLowerCase()
     .split(/\s+/)
     .filter((word) => word !== '');
-  return nodes.filter(({ name, address, site, services, status }) => {
+  return nodes.filter((node) => {
+    const { name, address, site, services } = node;
     const names = services.map(({ service }) => service);
     if (filter.site !== '' && filter.site !== site) return false;
     if (filter.service !== '' && !names.includes(filter.service)) return false;
-    if (filter.status !== '' && filter.status !== status) return false;
+    if (filter.status !== '' && filter.status !== nodeVerdict(node)) return false;
     const text = [name, address, site, ...names].join('\n').toLowerCase();
     return words.every((word) => text.includes(word));
   });
@@ -52,13 +54,15 @@ export interface NodeGroup {
 /** Nodes that need attention first, then one group for each site. */
 export function groupNodes(nodes: readonly NodeView[]): readonly NodeGroup[] {
   const sorted = nodes.toSorted(
-    (a, b) => nodeUrgency.indexOf(a.status) - nodeUrgency.indexOf(b.status) || compareNames(a.name, b.name),
+    (a, b) =>
+      nodeUrgency.indexOf(nodeVerdict(a)) - nodeUrgency.indexOf(nodeVerdict(b)) ||
+      compareNames(a.name, b.name),
   );
   const sites = new Set(nodes.map(({ site }) => site));
   if (sites.size < 2) return [{ rows: sorted }];
-  const urgent = sorted.filter(({ status }) => !calm.has(status));
+  const urgent = sorted.filter((node) => !calm.has(nodeVerdict(node)));
   const groups = [...sites].sort(compareNames).map((site) => {
-    const rows = sorted.filter((node) => node.site === site && calm.has(node.status));
+    const rows = sorted.filter((node) => node.site === site && calm.has(nodeVerdict(node)));
     return { heading: `${site} (${rows.length})`, rows };
   });
   return [{ heading: `Needs attention (${urgent.length})`, rows: urgent }, ...groups].filter(

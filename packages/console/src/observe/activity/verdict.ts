@@ -1,6 +1,6 @@
-import type { Notice, NoticeCode, ServiceSummary, StatusView } from '@shoal/common';
+import type { Notice, ServiceSummary, StatusView } from '@shoal/common';
+import { causesFirst } from '@shoal/common/words';
 import { sortNotices } from '../../data/lib/notices.js';
-import { isFailing } from '../traffic/failing.js';
 
 /** Whether all is well, or what is wrong. */
 export interface Verdict {
@@ -23,32 +23,24 @@ export function verdictOf(
   { causes = [], notices: reported, license }: Pick<StatusView, 'causes' | 'notices' | 'license'>,
   services: readonly ServiceSummary[] = [],
 ): Verdict {
-  const notices = [...causes, ...reported.filter(({ isExplained }) => !isExplained)];
+  const notices = causesFirst({ causes, notices: reported });
   const severe = license.warnings.filter(({ severity }) => severity === 'critical');
-  const newer = notices.some(isProblem) ? [] : services.flatMap(serviceProblems);
+  const newer = notices.some(isProblem)
+    ? []
+    : [
+        ...new Map(
+          services
+            .flatMap(causesFirst)
+            .filter(isProblem)
+            .map((notice) => [notice.text, notice]),
+        ).values(),
+      ];
   const all = sortNotices([...notices, ...severe, ...newer]);
   const problems = all.filter(isProblem).length;
   if (problems === 0) return { tone: 'good', first: undefined, others: all, alsoCauses: [], problems };
   const [first, ...others] = all;
   const alsoCauses = causes.filter((cause) => cause !== first);
   return { tone: first?.severity === 'critical' ? 'bad' : 'warn', first, others, alsoCauses, problems };
-}
-
-/** What marks a service's row as a problem. */
-function serviceProblems({ name, notices, traffic }: ServiceSummary): readonly Notice[] {
-  if (notices.some(isProblem) || !isFailing(traffic)) return notices.filter(isProblem);
-  const text = `Service ${name}: ${traffic.errors} of ${traffic.requests} requests failed in the last minute`;
-  const see = { code: 'see', text: 'See', command: `shoal service show ${name}`, link: `/services/${name}` };
-  return [
-    {
-      code: 'errors-recent' satisfies NoticeCode,
-      severity: 'warning',
-      subject: { kind: 'service', name },
-      text,
-      at: null,
-      actions: [see],
-    },
-  ];
 }
 
 function isProblem({ severity }: Notice): boolean {

@@ -26,6 +26,8 @@ export interface ChartGroup {
   readonly minScale: number;
   /** Connects points that have others without a value between them. */
   readonly spanGaps?: boolean;
+  /** Lines have a gap at each of these times for which they have no point. Default: only at the times of other lines. */
+  readonly times?: readonly number[];
   /** With more lines, their last values have no room above the chart. Default: 3. */
   readonly mostValues?: number;
 }

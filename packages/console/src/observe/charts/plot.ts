@@ -39,9 +39,8 @@ export function updatePlot(plot: uPlot, { group, from, to }: PlotContent): void 
 
 /** Aligns the series on a common time axis, in seconds. Missing values are null. */
 function align(group: ChartGroup): uPlot.AlignedData {
-  const times = [...new Set(group.series.flatMap(({ points }) => points.map(([at]) => at)))].sort(
-    (a, b) => a - b,
-  );
+  const known = group.series.flatMap(({ points }) => points.map(([at]) => at));
+  const times = [...new Set([...known, ...(group.times ?? [])])].sort((a, b) => a - b);
   const lines = group.series.map(({ points }) => {
     const values = new Map(points);
     return times.map((at) => values.get(at) ?? null);
@@ -97,7 +96,7 @@ function options(element: HTMLElement, content: () => PlotContent): uPlot.Option
         stroke: color(`--line-${number ?? index}`),
         width: 1.5,
         spanGaps: group.spanGaps ?? false,
-        points: { size: 5, show: hasFewPoints },
+        points: { size: 5, show: hasFewPoints, ...(group.times && { filter: singlePoints }) },
         ...(group.series.length === 1 && (number ?? 0) === 0 ? { fill: color('--fill-0') } : {}),
         ...(hasBars ? { ...bars, fill: color('--line-0') } : {}),
       })),
@@ -109,6 +108,14 @@ function options(element: HTMLElement, content: () => PlotContent): uPlot.Option
 /** A line needs two points. Single ones would be invisible. */
 function hasFewPoints({ data }: uPlot, series: number): boolean {
   return (data[series] ?? []).filter((value) => value != null).length < 3;
+}
+
+/** The points between two gaps, which no line shows. Null: all points are shown anyway. */
+function singlePoints({ data }: uPlot, series: number, isShown: boolean): number[] | null {
+  const values = Array.from(data[series] ?? []);
+  const isSingle = (index: number) =>
+    values[index] != null && values[index - 1] == null && values[index + 1] == null;
+  return isShown ? null : [...values.keys()].filter(isSingle);
 }
 
 function drawMarks(

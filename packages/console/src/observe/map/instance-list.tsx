@@ -4,7 +4,8 @@ import { formatNumber } from '../../data/lib/format.js';
 import { logsPath } from '../../data/state/router.js';
 import { Icon } from '../../ui/icon.js';
 import { Link } from '../../ui/link.js';
-import { addCounts, healthLooks, healths, instanceLook, total } from './looks.js';
+import { healthLooks } from '../services/badges.js';
+import { addCounts, healths, instanceLook, total } from './looks.js';
 
 /** The instances of a service in at most `lines` lines. If they don't fit, the last line counts the less urgent ones. */
 export function InstanceList({ vertex, lines }: { vertex: TopologyVertex; lines: number }): JSX.Element {

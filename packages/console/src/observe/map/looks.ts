@@ -1,18 +1,19 @@
-import type { TopologyHealth, TopologyInstance, TopologyVertex } from '@shoal/common';
+import type { TopologyInstance, TopologyVertex } from '@shoal/common';
 import { formatNumber, formatRate } from '../../data/lib/format.js';
 import type { IconName } from '../../ui/icon.js';
 import { type Look, look, rolloutNodeLooks } from '../../ui/status.js';
-import { memberLooks } from '../services/badges.js';
+import { healthLooks, memberLooks } from '../services/badges.js';
 
 /** Most urgent first. */
 export const healths = ['failing', 'affected', 'unknown', 'healthy'] as const;
 
-export const healthLooks: Readonly<Record<TopologyHealth, Look>> = {
-  failing: look('bad', 'cross', 'cause', 'The cause of a problem is here'),
-  affected: look('warn', 'alert', 'affected', 'It suffers from a problem elsewhere'),
-  unknown: look('quiet', 'dot', 'unknown', 'Nothing checks it, it doesn’t run yet, or the data is outdated'),
-  healthy: look('good', 'check', 'healthy', 'No problem is known'),
-};
+const down = look('bad', 'down', 'down', 'Its visitors get no answer, or only errors');
+
+/** How a card is marked. */
+export function vertexLook({ health, isDown }: Pick<TopologyVertex, 'health' | 'isDown'>): Look {
+  if (isDown) return down;
+  return health === 'failing' ? { ...healthLooks.failing, word: 'cause' } : healthLooks[health];
+}
 
 export const kindLooks: Readonly<Record<TopologyVertex['kind'], { icon: IconName; word: string }>> = {
   entry: { icon: 'globe', word: 'entry point' },

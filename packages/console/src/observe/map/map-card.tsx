@@ -8,7 +8,7 @@ import { Badge } from '../../ui/status.js';
 import type { Card } from './grouping.js';
 import { InstanceCounts, InstanceList } from './instance-list.js';
 import type { Box, Size } from './layout.js';
-import { addCounts, groupName, healthLooks, kindLooks, rolloutLook, shortRate, total } from './looks.js';
+import { addCounts, groupName, kindLooks, rolloutLook, shortRate, total, vertexLook } from './looks.js';
 import { CauseLink, refusalText, VertexName } from './vertex-parts.js';
 
 /** As in map.css, in pixels. */
@@ -62,7 +62,9 @@ interface MapCardProps {
 export function MapCard({ card, box, isCompact, isChosen, groupPath, onPoint }: MapCardProps): JSX.Element {
   const { id, first, members, fault } = card;
   const { detail, lines } = contentOf(card, isCompact);
-  const { health } = members.find((member) => member.health !== 'healthy') ?? first;
+  const worst =
+    members.find(({ isDown }) => isDown) ?? members.find((member) => member.health !== 'healthy') ?? first;
+  const { health } = worst;
   const { x, y, width, height } = box;
   const isGroup = members.length > 1;
   const rate = isGroup || first.kind === 'entry' ? 0 : (first.traffic?.perSecond ?? 0);
@@ -80,6 +82,7 @@ export function MapCard({ card, box, isCompact, isChosen, groupPath, onPoint }: 
       }}
       data-vertex={isGroup ? undefined : id}
       data-health={health}
+      data-down={worst.isDown}
       data-severity={fault?.notice.severity}
       onPointerEnter={() => onPoint(id)}
       onPointerLeave={() => onPoint()}
@@ -105,7 +108,7 @@ export function MapCard({ card, box, isCompact, isChosen, groupPath, onPoint }: 
       </div>
       <div class="map-tags">
         {rollout !== undefined && <Badge shown={rollout} />}
-        {(health === 'failing' || health === 'affected') && <Badge shown={healthLooks[health]} />}
+        {(health === 'failing' || health === 'affected') && <Badge shown={vertexLook(worst)} />}
       </div>
       {detail !== '' && (
         <div class="map-text muted" title={visibleText(detail)}>

@@ -9,7 +9,7 @@ import { Badge } from '../../ui/status.js';
 import { type Column, Table } from '../../ui/table.js';
 import { causeRank } from './grouping.js';
 import { InstanceList } from './instance-list.js';
-import { healthLooks, kindLooks, rolloutLook } from './looks.js';
+import { kindLooks, rolloutLook, vertexLook } from './looks.js';
 import { LinkFigures } from './map-link.js';
 import { CauseLink, refusalText, VertexName } from './vertex-parts.js';
 
@@ -70,7 +70,7 @@ function columnsOf(
     };
   };
   return [
-    { heading: 'Status', kind: 'status', cell: ({ health }) => <Badge shown={healthLooks[health]} /> },
+    { heading: 'Status', kind: 'status', cell: (vertex) => <Badge shown={vertexLook(vertex)} /> },
     {
       heading: 'Name',
       kind: 'name',

@@ -1,15 +1,29 @@
-import type { BackendView, ServiceMember, ServiceSummary } from '@shoal/common';
+import type {
+  BackendView,
+  ServiceMember,
+  ServiceSummary,
+  ServiceVerdict,
+  TopologyHealth,
+} from '@shoal/common';
 import type { JSX } from 'preact';
 import { Badge, type Look, look } from '../../ui/status.js';
-import { type ServiceState, serviceState } from './service-state.js';
 
-const serviceLooks: Readonly<Record<ServiceState, Look>> = {
+export const healthLooks: Readonly<Record<TopologyHealth, Look>> = {
+  failing: look('bad', 'cross', 'failing', 'The cause of a problem is here'),
+  affected: look('warn', 'alert', 'affected', 'It suffers from a problem elsewhere'),
+  unknown: look('quiet', 'dot', 'unknown', 'Nothing checks it, it doesn’t run yet, or the data is outdated'),
+  healthy: look('good', 'check', 'healthy', 'No problem is known'),
+};
+
+const serviceLooks: Readonly<Record<ServiceVerdict, Look>> = {
   down: look('bad', 'down', 'down', 'No node serves it'),
-  problem: look('bad', 'alert', 'problem', 'Requests are affected'),
+  failing: healthLooks.failing,
+  affected: healthLooks.affected,
+  unknown: healthLooks.unknown,
   warning: look('warn', 'alert', 'warning', 'A node or something else needs attention'),
   changing: look('busy', 'sync', 'changing', 'Some nodes are drained or don’t run it yet'),
   stopped: look('warn', 'minus', 'stopped', 'An operator has stopped it on some or all nodes'),
-  ok: look('good', 'check', 'healthy', 'All its nodes serve it'),
+  healthy: look('good', 'check', 'healthy', 'All its nodes serve it'),
   empty: look('quiet', 'minus', 'no nodes', 'The spec places it on no node'),
 };
 
@@ -30,11 +44,13 @@ const backendLooks: Readonly<Record<BackendView['state'], Look>> = {
 };
 
 export function ServiceBadge({ service }: { service: ServiceSummary }): JSX.Element {
-  return <Badge shown={serviceLooks[serviceState(service)]} />;
+  return <Badge shown={serviceLooks[service.verdict]} />;
 }
 
-export function MemberBadge({ state }: { state: ServiceMember['state'] }): JSX.Element {
-  return <Badge shown={memberLooks[state]} />;
+export function MemberBadge({ member: { state, health } }: { member: ServiceMember }): JSX.Element {
+  return (
+    <Badge shown={state === 'serving' && health !== 'healthy' ? healthLooks[health] : memberLooks[state]} />
+  );
 }
 
 export function BackendBadge({ state }: { state: BackendView['state'] }): JSX.Element {

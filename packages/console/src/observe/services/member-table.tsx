@@ -7,7 +7,6 @@ import { logsPath, nodePath } from '../../data/state/router.js';
 import { Link } from '../../ui/link.js';
 import { type Column, LongTable } from '../../ui/table.js';
 import { Lasting } from '../../ui/text.js';
-import { isFailing } from '../traffic/failing.js';
 import { trafficColumns } from '../traffic/traffic-table.js';
 import { MemberBadge } from './badges.js';
 
@@ -20,12 +19,16 @@ const urgency: readonly ServiceMember['state'][] = [
   'serving',
 ];
 
+function isWell({ state, reason }: ServiceMember): boolean {
+  return state === 'serving' && reason === '';
+}
+
 /** Members that don't serve first, then those with errors, then by name. */
 function sorted(members: readonly ServiceMember[]): readonly ServiceMember[] {
   return members.toSorted(
     (a, b) =>
       urgency.indexOf(a.state) - urgency.indexOf(b.state) ||
-      Number(isFailing(b.traffic)) - Number(isFailing(a.traffic)) ||
+      Number(isWell(a)) - Number(isWell(b)) ||
       compareNames(a.node, b.node),
   );
 }
@@ -42,7 +45,7 @@ function connectionsTo(node: string, { name, backends }: ServiceView): number | 
 
 const reason: Column<ServiceMember> = {
   heading: 'Reason',
-  class: ({ state }) => (state === 'serving' ? 'cell-none' : ''),
+  class: (member) => (isWell(member) ? 'cell-none' : ''),
   cell: (member) => <Reason member={member} />,
 };
 
@@ -59,12 +62,12 @@ export function MemberTable({ service }: { service: ServiceView }): JSX.Element 
     {
       heading: 'Status',
       kind: 'status',
-      cell: ({ state }) => <MemberBadge state={state} />,
+      cell: (member) => <MemberBadge member={member} />,
     },
     { heading: 'Node', kind: 'name', cell: ({ node }) => <Link to={nodePath(node)}>{node}</Link> },
     ...(hasSites ? [{ heading: 'Location', cell: ({ site }: ServiceMember) => site }] : []),
     ...(service.nodes.some((member) => replicationText(member) !== '') ? [replication] : []),
-    ...(service.nodes.some(({ state }) => state !== 'serving') ? [reason] : []),
+    ...(service.nodes.every(isWell) ? [] : [reason]),
     {
       heading: 'Share',
       title: 'Share of the service’s requests',
@@ -105,12 +108,13 @@ export function MemberTable({ service }: { service: ServiceView }): JSX.Element 
   );
 }
 
-function Reason({ member: { reason, since, state } }: { member: ServiceMember }): JSX.Element {
-  if (state === 'serving') return <span class="muted">–</span>;
+function Reason({ member }: { member: ServiceMember }): JSX.Element {
+  if (isWell(member)) return <span class="muted">–</span>;
+  const { reason, since, state } = member;
   return (
     <span>
       {reason === '' ? 'Unknown.' : withFullStop(reason)}
-      {since !== null && (
+      {since !== null && state !== 'serving' && (
         <span class="hint">
           {' '}
           <Lasting since={since} />

@@ -1,5 +1,5 @@
 import type { ServiceSummary } from '@shoal/common';
-import { newLeaderText } from '@shoal/common/words';
+import { causesFirst, newLeaderText } from '@shoal/common/words';
 import type { JSX } from 'preact';
 import { servicePath } from '../../data/state/router.js';
 import { Link } from '../../ui/link.js';
@@ -22,17 +22,17 @@ const columns: readonly Column<ServiceSummary>[] = [
     ),
   },
   ...trafficColumns<ServiceSummary>(({ hasTraffic, traffic }) => (hasTraffic ? traffic : null)),
-  { heading: 'Nodes', cell: ({ members }) => memberWords(members) },
+  { heading: 'Nodes', cell: memberWords },
   {
     heading: 'Problems',
     kind: 'text',
-    class: ({ notices: all }) => (all.length === 0 ? 'cell-reason cell-none' : 'cell-reason'),
-    cell: ({ notices: all }) =>
-      all.length === 0 ? (
+    class: (service) => (causesFirst(service).length === 0 ? 'cell-reason cell-none' : 'cell-reason'),
+    cell: (service) =>
+      causesFirst(service).length === 0 ? (
         <span class="muted">none</span>
       ) : (
         <ul class="plain-list">
-          {all.map((notice) => (
+          {causesFirst(service).map((notice) => (
             <li key={`${notice.code}${notice.text}`}>
               <NoticeText notice={notice} />
             </li>

@@ -34,11 +34,11 @@ export function requestRates(points: readonly TrafficPoint[], steps: Steps): Poi
   });
 }
 
-/** Share of errors in each step. Steps without requests have no errors. */
+/** Share of errors in each step. It is unknown in steps without requests, which are left out. */
 export function errorRates(points: readonly TrafficPoint[], steps: Steps): Points {
-  return points.map((point, index) => {
+  return points.flatMap((point, index) => {
     const { requests, errors } = blended(point, points[index - 1], steps);
-    return [point.at, requests === 0 ? 0 : errors / requests];
+    return requests === 0 ? [] : [[point.at, errors / requests] as const];
   });
 }
 

@@ -19,7 +19,11 @@ export function chartsOfGroup({ points }: TrafficGroup, view: TrafficView): read
   return [
     { ...requests, series: [{ label: 'requests', points: requestRates(points, view) }] },
     { ...requests, title: 'Status', series: statuses, mostValues: statuses.length },
-    { ...errors, series: [{ label: 'errors', points: errorRates(points, view) }] },
+    {
+      ...errors,
+      times: points.map(({ at }) => at),
+      series: [{ label: 'errors', points: errorRates(points, view) }],
+    },
     {
       ...latency,
       title: 'Latency',
@@ -38,7 +42,11 @@ export function chartsOfGroups(view: TrafficView, colors: LineColors): readonly 
   return [
     { ...requests, series: series(({ points }) => requestRates(points, view)) },
     { ...requests, title: '4xx', series: series(({ points }) => statusRates(points, view, '4xx')) },
-    { ...errors, series: series(({ points }) => errorRates(points, view)) },
+    {
+      ...errors,
+      times: view.groups[0]?.points.map(({ at }) => at) ?? [],
+      series: series(({ points }) => errorRates(points, view)),
+    },
     { ...latency, title: 'Latency, p95', series: series(({ points }) => latencies(points, view, 'p95')) },
   ];
 }

@@ -20,10 +20,12 @@ export function scopedNodes(nodes: readonly NodeView[], scope: ResolvedScope): N
 
 /** A node without the services that are outside the scope. */
 export function scopedNode(view: NodeView, scope: ResolvedScope): NodeView {
-  const { retry, certificates, failed, ...node } = view;
+  const { retry, certificates, failed, failing = [], ...node } = view;
   const isOwn = ({ service }: { readonly service: string }): boolean => scope.has(node.name, service);
+  const ownFailing = failing.filter((service) => isOwn({ service }));
   return {
     ...node,
+    ...(ownFailing.length > 0 && { failing: ownFailing }),
     services: node.services.filter(isOwn),
     drifts: node.drifts.filter(isOwn),
     draining: scopedDrains(node.name, node.draining, scope),

@@ -42,6 +42,8 @@ export abstract class NodeDirectory {
   protected entries: Map<string, Entry> = new Map();
   /** Has the same nodes as `entries`. */
   protected placed: PlaceIndex = new PlaceIndex();
+  /** The services that cause faults, by node. */
+  protected failing: ReadonlyMap<string, readonly string[]> = new Map();
   readonly offers: Offers;
   readonly hosts: HostReports = new HostReports(() => this.monotonic());
 
@@ -219,6 +221,7 @@ export abstract class NodeDirectory {
       chosenAddress: this.hosts.naming(entry.record.name)?.chosenAddress,
       measured: entry.measured,
       drainAsked: this.#deps.drains.get(entry.record.name),
+      failing: this.failing.get(entry.record.name),
       connected: entry.session !== null,
       lastSeenAt: entry.lastSeenAt,
       member: this.#deps.membership.member(entry.record.name)?.state ?? null,

@@ -28,6 +28,8 @@ export interface KnownNode {
   readonly measured: MeasuredState | null;
   /** Services that operators want drained. */
   readonly drainAsked: readonly string[];
+  /** See `NodeView`. */
+  readonly failing?: readonly string[] | undefined;
   readonly connected: boolean;
   readonly lastSeenAt: number | null;
   readonly member: MemberState | null;
@@ -88,6 +90,7 @@ export function nodeView(node: KnownNode): NodeView {
   };
   const needsUpgrade = view.agentVersion && upgradeNeeded(view.agentVersion);
   if (needsUpgrade) view.needsUpgrade = needsUpgrade;
+  if (node.failing) view.failing = node.failing;
   if (record.labels) view.labels = record.labels;
   if (record.ephemeral) view.forgetAfter = formatDuration(record.ephemeral.forgetAfterMs);
   if (node.chosenAddress) view.chosenAddress = node.chosenAddress;

@@ -94,6 +94,14 @@ export class Nodes extends NodeDirectory {
     this.#listeners.push({ listener, subjects: new Set(subjects) });
   }
 
+  /** Shows these services as failing in the views of their nodes, and no others. No decision depends on it. */
+  showFailing(failing: ReadonlyMap<string, readonly string[]>): void {
+    const before = this.failing;
+    this.failing = failing;
+    for (const name of new Set([...before.keys(), ...failing.keys()]))
+      if (before.get(name)?.join() !== failing.get(name)?.join()) this.#changed(name, []);
+  }
+
   #changed(name: string, changed: readonly NodeSubject[] = allSubjects): void {
     const entry = this.entries.get(name);
     if (entry !== undefined) {

@@ -8,9 +8,15 @@ import {
   utcTime,
 } from '@shoal/common';
 import type { AlertCodes } from '../../records/feature/condition.js';
+import { incidentNotice, isIncident } from './incidents/incident-view.js';
 import type { Alert } from './track-alerts.js';
 
-/** The alert as people and programs see it. */
+/** The alert as receivers get it. `isBrief`: see `incidentNotice`. */
+export function sentNotice(alert: Alert, codes: AlertCodes, isBrief = false): Notice {
+  return isIncident(alert) ? incidentNotice(alert, causeOf(alert), isBrief) : alertNotice(alert, codes);
+}
+
+/** What was measured, as the status shows it. */
 export function alertNotice(alert: Alert, codes: AlertCodes): Notice {
   const { code, subject, text, since, expiry, notice } = alert;
   if (notice !== undefined) return notice;

@@ -9,6 +9,8 @@ export const alertsKey = 'cluster/alerts';
 /** What has to survive a restart, so that each alert is sent once, and followed by "resolved". */
 export interface AlertState {
   readonly alerts: readonly Alert[];
+  /** The last incidents whose alerts are forgotten, oldest first. Absent: none. */
+  readonly past?: readonly Alert[];
   /** By the receivers' names. */
   readonly told: Readonly<Record<string, NotifiedAlerts>>;
 }
@@ -28,8 +30,12 @@ export class AlertStore {
   /** `now`: ms since the epoch. Nothing was measured while the controller was stopped, so no alert ends. */
   async read(now: number): Promise<AlertState> {
     const stored = await getJson<AlertState>(this.#store, alertsKey);
-    const { alerts = [], told = {} } = stored?.value ?? {};
-    return { alerts: alerts.map((alert) => (isActive(alert) ? { ...alert, seenAt: now } : alert)), told };
+    const { alerts = [], past = [], told = {} } = stored?.value ?? {};
+    return {
+      alerts: alerts.map((alert) => (isActive(alert) ? { ...alert, seenAt: now } : alert)),
+      past,
+      told,
+    };
   }
 
   /** Writes the state if it has changed, except for figures in texts. */
@@ -41,6 +47,9 @@ export class AlertStore {
         alert.isDue,
         alert.revision,
         alert.expiry?.days,
+        Math.round((alert.course?.peak.own ?? 0) * 10),
+        Math.round((alert.course?.peak.visitors ?? 0) * 10),
+        alert.course?.evidence?.newLines.length,
       ]),
       state.told,
     ]);

@@ -13,6 +13,7 @@ import { MemoryStore } from '../../base/store/memory-store.js';
 import { certificateProblems } from '../../edge/certificates/problems.js';
 import { certificate } from '../../serve/operations/fake-certificates.test.support.js';
 import { rollout } from '../../serve/operations/fake-views.test.support.js';
+import { noCauses } from '../causes/causes.js';
 import type { RecentTraffic } from '../telemetry/storage.js';
 import type { HarmfulRelease } from '../watch/watcher.js';
 import { alertCodes } from './alert-codes.js';
@@ -77,7 +78,9 @@ function createWorld() {
       stats: { latest: () => [] },
       conditions: async () => certificateProblems(world.certificates, world.now),
       statusNotices: async () => world.notices,
-      nodes: { views: () => world.nodes },
+      nodes: { views: () => world.nodes, showFailing: () => {} },
+      causes: async () => noCauses,
+      findEvidence: async () => ({ changes: [], newLines: [] }),
       rollouts: { list: async () => [...world.newerRollouts, { ...rollout, nodes }] },
       store: world.store,
       silences: () => world.silences,
@@ -134,11 +137,16 @@ t.test('an alert is shown, sent after 30 s, and followed by "resolved", also aft
   t.equal(world.messages.length, 1, 'and not sent again');
   world.now += 61_000;
   await until('another message', () => world.messages.length > 1);
-  t.match(world.messages[1], { alerts: [{ at: begin, endedAt: world.now }] });
+  t.match(world.messages[1], { alerts: [{ at: begin, endedAt: begin + 30_000 }] });
   t.strictSame(second.notices(), []);
   t.match(world.events, [
     { kind: 'alert', severity: 'critical', service: 'web', node: null, at: begin, parts: notice?.parts },
-    { kind: 'alert-resolved', severity: 'info', service: 'web', text: /^Resolved: Service web: 20 %/ },
+    {
+      kind: 'alert-resolved',
+      severity: 'info',
+      service: 'web',
+      text: /^Resolved after 30 s: Service web: 20 %/,
+    },
   ]);
 });
 
@@ -376,7 +384,7 @@ t.test('a silenced alert is shown, but only sent if it outlasts the silence', as
   await pass(failing, 2 * 3_600_000);
   t.equal(world.messages.length, 1, 'it is not repeated');
   await pass(working, 200_000);
-  t.match(world.messages.at(-1), { alerts: [{ endedAt: world.now }] }, 'but its end is sent');
+  t.match(world.messages.at(-1), { alerts: [{ endedAt: world.now - 200_000 }] }, 'but its end is sent');
 });
 
 t.test('a new receiver gets nothing about alerts that have ended', async (t) => {

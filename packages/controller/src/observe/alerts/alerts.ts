@@ -1,5 +1,6 @@
 import {
   createNotice,
+  type IncidentView,
   type Logger,
   messageOf,
   type Notice,
@@ -7,15 +8,17 @@ import {
   ShoalError,
   type SilenceTarget,
 } from '@shoal/common';
+import type { ResolvedScope } from '../../base/callers/resolved-scope.js';
 import type { Store } from '../../base/store/store.js';
 import type { DrainRequests } from '../../fleet/nodes/drain-requests.js';
 import { withoutFailureDrains } from '../../fleet/nodes/failure-drains.js';
 import type { Nodes } from '../../fleet/nodes/nodes.js';
 import type { Rollouts } from '../../fleet/rollout/rollouts.js';
-import type { AlertCodes, Condition } from '../../records/feature/condition.js';
+import type { AlertCodes, Condition, Incident } from '../../records/feature/condition.js';
+import { type Causes, type Fault, noCauses } from '../causes/causes.js';
 import type { RecentTraffic, StatStorage, TrafficStorage } from '../telemetry/storage.js';
 import type { Watcher } from '../watch/watcher.js';
-import { alertNotice } from './alert-notice.js';
+import { alertNotice, sentNotice } from './alert-notice.js';
 import { type AlertState, AlertStore } from './alert-store.js';
 import { allConditions } from './conditions/all-conditions.js';
 import { badChange } from './conditions/bad-change.js';
@@ -32,8 +35,12 @@ import { Notifier } from './delivery/notifier.js';
 import type { AlertMessage, Receiver } from './delivery/receiver.js';
 import type { Facts } from './facts.js';
 import { mergeConditions, nextNoticeConditions } from './grave-notices.js';
+import type { Evidence } from './incidents/course.js';
+import { EvidenceSearch } from './incidents/evidence-search.js';
+import { incidentList, nextPast } from './incidents/incident-list.js';
+import { symptomCodes, withIncidents } from './incidents/with-incidents.js';
 import { receiverNotice } from './receiver-notice.js';
-import { recentRevision } from './recent-revision.js';
+import { recentRevision, recentRollouts } from './recent-revision.js';
 import type { AlertSettings } from './settings.js';
 import { type AlertTimeline, alertEvents } from './timeline.js';
 import { type Alert, idOf, isActive, isCurrent, trackAlerts } from './track-alerts.js';
@@ -46,8 +53,6 @@ const latencyMs = 30_000;
 const defaultIntervalMs = 2_000;
 /** The status costs more than a check, and its notices change slowly. */
 const checksPerStatus = 5;
-/** Newest rollouts that are considered as the cause of an alert. */
-const recentRollouts = 5;
 const switchoverSymptoms: readonly Alert['code'][] = [
   'errors-high',
   'latency-high',
@@ -63,7 +68,10 @@ export interface AlertsDeps {
   readonly console: () => string;
   readonly traffic: Pick<TrafficStorage, 'recent' | 'recentErrors' | 'recentLinkErrors' | 'query'>;
   readonly stats: Pick<StatStorage, 'latest'>;
-  readonly nodes: Pick<Nodes, 'views'>;
+  readonly nodes: Pick<Nodes, 'views' | 'showFailing'>;
+  readonly causes: () => Promise<Causes>;
+  /** Looks up what happened around the beginning of an incident. */
+  readonly findEvidence: (incident: Incident, since: number) => Promise<Evidence>;
   /** Default: all drains were requested by operators. */
   readonly drains?: Pick<DrainRequests, 'all'>;
   readonly alertCodes: AlertCodes;
@@ -95,8 +103,11 @@ export class Alerts {
   readonly #file: AlertStore;
   #notifiers: readonly Notifier[] = [];
   #alerts: readonly Alert[] = [];
+  #past: readonly Alert[] = [];
+  readonly #evidence: EvidenceSearch;
   #checkedAt = 0;
   #checks = 0;
+  #hasFaults = false;
   #ofNotices: readonly Condition[] = [];
   #backendServices: ReadonlyMap<string, string> = new Map();
   #logs: { readonly at: number; readonly quiet: readonly QuietLog[] } = { at: 0, quiet: [] };
@@ -107,12 +118,14 @@ export class Alerts {
     this.#deps = deps;
     this.#trends = new Trends({ ...deps, ...deps.settings });
     this.#file = new AlertStore(deps.store, deps.logger);
+    this.#evidence = new EvidenceSearch(deps.findEvidence, deps.logger);
   }
 
   /** Continues with the stored alerts. */
   async start(): Promise<void> {
     const { now, intervalMs = defaultIntervalMs } = this.#deps;
-    const { alerts, told } = await this.#file.read(now());
+    const { alerts, past = [], told } = await this.#file.read(now());
+    this.#past = past;
     this.#alerts = alerts;
     this.#notifiers = this.#createNotifiers(told);
     this.#timer = setInterval(() => {
@@ -137,6 +150,7 @@ export class Alerts {
     clearInterval(this.#timer);
     await this.#checking;
     await this.#trends.idle();
+    await this.#evidence.idle();
     await Promise.all(this.#notifiers.map((notifier) => notifier.stop()));
     await this.#file.idle();
   }
@@ -150,7 +164,10 @@ export class Alerts {
   slowTraffic(): readonly RecentTraffic[] {
     const { traffic, settings } = this.#deps;
     return this.#alerts
-      .filter((alert) => alert.code === 'latency-high' && isCurrent(alert, this.#checkedAt))
+      .filter(
+        (alert) =>
+          alert.code === 'latency-high' && !alert.isOnlyIncident && isCurrent(alert, this.#checkedAt),
+      )
       .flatMap(({ subject, usual = 0 }) =>
         traffic
           .recent(latencyMs, subject.name)
@@ -159,12 +176,12 @@ export class Alerts {
   }
 
   /**
-   * Current alerts, critical ones first, and receivers that fail.
+   * What is measured now, critical alerts first, and receivers that fail.
    * @param isShown which alerts. Default: those that weren't made from a notice, which its feature shows.
    */
   notices(isShown = (alert: Alert): boolean => alert.notice === undefined): readonly Notice[] {
     const shown = this.#alerts
-      .filter((alert) => isActive(alert) && !alert.isConsequence && isShown(alert))
+      .filter((alert) => isActive(alert) && !alert.isOnlyIncident && isShown(alert))
       .filter((alert) => isCurrent(alert, this.#checkedAt))
       .map((alert) => alertNotice(alert, this.#deps.alertCodes));
     const isCritical = ({ severity }: Notice) => severity === 'critical';
@@ -173,6 +190,22 @@ export class Alerts {
       ...shown.filter((notice) => !isCritical(notice)),
       ...this.#notifiers.flatMap(receiverNotice),
     ];
+  }
+
+  /** The current alerts as receivers get them, including silenced ones. */
+  sent(): Notice[] {
+    const current = this.#alerts.filter((alert) => isActive(alert) && isCurrent(alert, this.#checkedAt));
+    return [
+      ...current
+        .filter((alert) => !alert.isConsequence)
+        .map((alert) => sentNotice(alert, this.#deps.alertCodes)),
+      ...this.#notifiers.flatMap(receiverNotice),
+    ];
+  }
+
+  /** Those that last come first. */
+  incidents(scope?: ResolvedScope): IncidentView[] {
+    return incidentList([...this.#past, ...this.#alerts], this.#checkedAt, scope);
   }
 
   /**
@@ -210,24 +243,38 @@ export class Alerts {
     const { settings, logger } = this.#deps;
     try {
       const found = await this.#deps.conditions();
-      if (this.#checks++ % checksPerStatus === 0) await this.#readStatus();
+      const isThorough = this.#checks++ % checksPerStatus === 0;
+      if (isThorough) await this.#readStatus();
       const facts = this.#measure();
+      const active = this.#alerts.filter(isActive);
       const measured = [
         ...found,
         ...(this.#deps.rollouts.current ?? []).flatMap((one) => badChange(one, facts.now)),
-        ...allConditions(facts, settings, this.#alerts.filter(isActive)),
+        ...allConditions(
+          facts,
+          settings,
+          active.filter(({ isOnlyIncident }) => !isOnlyIncident),
+        ),
         ...silentLogs(await this.#quietLogs(facts)),
       ];
-      const conditions = mergeConditions(measured, this.#ofNotices);
+      const symptoms = mergeConditions(measured, this.#ofNotices);
+      const isTroubled = symptoms.some(({ code }) => symptomCodes.includes(code)) || this.#hasFaults;
+      const conditions = withIncidents(
+        symptoms,
+        isThorough || isTroubled ? await this.#findFaults() : [],
+        active,
+      );
       const before = this.#alerts;
       const after = trackAlerts(before, conditions, {
         now: facts.now,
         afterMs: settings.afterMs,
         silences: this.#deps.silences?.() ?? [],
       });
-      this.#alerts = await Promise.all(
+      const explained = await Promise.all(
         (await this.#withRevisions(before, after)).map((alert) => this.#withLikelyCause(alert, facts)),
       );
+      this.#alerts = this.#evidence.update(explained, facts.now);
+      this.#past = nextPast(this.#past, before, this.#alerts);
       this.#checkedAt = facts.now;
       this.#record(before);
       for (const notifier of this.#notifiers) notifier.deliver(this.#alertsFor(notifier));
@@ -235,6 +282,18 @@ export class Alerts {
     } catch (thrown) {
       logger.error({ err: thrown }, 'alerts not checked');
     }
+  }
+
+  /** If the search for causes fails, each symptom is sent by itself. */
+  async #findFaults(): Promise<readonly Fault[]> {
+    const { faults, failing } = await this.#deps.causes().catch((thrown: unknown) => {
+      this.#deps.logger.warn({ err: thrown }, 'causes not found');
+      return noCauses;
+    });
+    this.#deps.nodes.showFailing(failing);
+    // A release that was rolled back stays a fault for days.
+    this.#hasFaults = faults.some(({ notice, visitors }) => notice.severity === 'critical' || visitors);
+    return faults;
   }
 
   async #readStatus(): Promise<void> {
@@ -245,7 +304,7 @@ export class Alerts {
   #alertsFor({ isOnlyCritical, told }: Notifier): readonly Alert[] {
     if (!isOnlyCritical) return this.#alerts;
     return this.#alerts.filter(
-      (alert) => idOf(alert) in told || alertNotice(alert, this.#deps.alertCodes).severity === 'critical',
+      (alert) => idOf(alert) in told || sentNotice(alert, this.#deps.alertCodes).severity === 'critical',
     );
   }
 
@@ -323,13 +382,14 @@ export class Alerts {
 
   #compose({ active, resolved }: Message): AlertMessage {
     const alerts = [...active, ...resolved].map((alert) => {
-      return { ...alertNotice(alert, this.#deps.alertCodes), at: alert.since, endedAt: alert.endedAt };
+      const endedAt = isActive(alert) ? null : alert.seenAt;
+      return { ...sentNotice(alert, this.#deps.alertCodes), at: alert.since, endedAt };
     });
     return { cluster: this.#deps.cluster.name, console: this.#deps.console(), alerts };
   }
 
   #save(): void {
-    this.#file.write({ alerts: this.#alerts, told: this.#told() });
+    this.#file.write({ alerts: this.#alerts, past: this.#past, told: this.#told() });
   }
 
   #told(): AlertState['told'] {

@@ -8,11 +8,13 @@ import { alertCodes } from './alert-codes.js';
 import { alertsKey } from './alert-store.js';
 import { Alerts, type AlertsDeps } from './alerts.js';
 import { createReceivers } from './delivery/create-receiver.js';
+import { type EvidenceDeps, findEvidence } from './incidents/evidence.js';
 import { type AlertSettings, alertsSection } from './settings.js';
 import { Silences, silencesKey } from './silences.js';
+import type { AlertTimeline } from './timeline.js';
 
 export interface OperationDeps {
-  readonly alerts: Pick<Alerts, 'test'>;
+  readonly alerts: Pick<Alerts, 'test' | 'incidents'>;
   readonly silences: Pick<Silences, 'list' | 'add' | 'remove'>;
 }
 
@@ -24,6 +26,13 @@ const operations: Rows<AlertOperations, OperationDeps> = {
     http: { method: 'POST', path: '/alerts/test' },
     audit: { input: () => ({}) },
     run: async (_input, { parts }) => ({ receivers: await parts.alerts.test() }),
+  },
+  'alert.list-incidents': {
+    summary: 'List the incidents that last, and the latest that have ended',
+    role: 'viewer',
+    scope: 'filtered',
+    http: { method: 'GET', path: '/incidents' },
+    run: async (_input, { parts }) => ({ incidents: parts.alerts.incidents() }),
   },
   'alert.list-silences': {
     summary: 'List the silences of alerts',
@@ -51,7 +60,9 @@ const operations: Rows<AlertOperations, OperationDeps> = {
 };
 
 export interface FeatureDeps
-  extends Omit<AlertsDeps, 'settings' | 'receivers' | 'console' | 'isMuted' | 'silences'> {
+  extends Omit<AlertsDeps, 'settings' | 'receivers' | 'console' | 'isMuted' | 'silences' | 'findEvidence'> {
+  readonly logs: EvidenceDeps['logs'];
+  readonly timeline: AlertTimeline & EvidenceDeps['timeline'];
   readonly config: BaseConfig & { readonly alerts: AlertSettings };
   readonly consoleAddress: { readonly url: string };
   readonly isLeading: () => boolean;
@@ -74,18 +85,20 @@ export const alerts = feature({
       section: alertsSection,
       apply: (config): Promise<void> => alerts.configure(configured(config)),
     });
-    const known = () => ({
-      node: deps.nodes.views().map(({ name }) => name),
-      service: [...new Set(deps.nodes.views().flatMap(({ services }) => services.map((one) => one.service)))],
-      alert: [
-        ...new Set([...Object.keys(deps.alertCodes), ...alerts.notices(() => true).map(({ code }) => code)]),
-      ],
-    });
+    const known = () => {
+      const views = deps.nodes.views();
+      return {
+        node: views.map(({ name }) => name),
+        service: [...new Set(views.flatMap(({ services }) => services.map((one) => one.service)))],
+        alert: [...new Set([...Object.keys(deps.alertCodes), ...alerts.sent().map(({ code }) => code)])],
+      };
+    };
     const silences: Silences = new Silences({ ...deps, known });
     await silences.load();
     const alerts: Alerts = new Alerts({
       ...deps,
       silences: () => silences.list(),
+      findEvidence: (incident, since) => findEvidence(incident, since, deps),
       ...configured(stored ?? deps.config),
       // Alerts change nothing, so a controller on hold still sends them.
       isMuted: () => !deps.isLeading(),
@@ -99,14 +112,14 @@ export const alerts = feature({
         const help = 'Active alerts by code, and by node, service or certificate.';
         addSeries(registry, 'shoal_alerts', help, ['code', 'severity', 'kind', 'name'], () =>
           alerts
-            .notices(() => true)
+            .sent()
             .map(({ code, severity, subject: { kind, name } }) => [{ code, severity, kind, name }, 1]),
         );
       },
     };
   },
   scoped: ({ alerts, silences }, scope) => ({
-    alerts,
+    alerts: { test: () => alerts.test(), incidents: () => alerts.incidents(scope) },
     silences: {
       list: () => silences.list(scope),
       add: (input, createdBy) => silences.add(input, createdBy, scope),

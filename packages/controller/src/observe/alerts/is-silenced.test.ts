@@ -2,7 +2,6 @@ import type { SilenceTarget } from '@shoal/common';
 import t from 'tap';
 import type { Condition } from '../../records/feature/condition.js';
 import { isSilenced } from './is-silenced.js';
-import { trackAlerts } from './track-alerts.js';
 
 const about = (
   kind: 'node' | 'service',
@@ -38,11 +37,4 @@ t.test('a silence covers what is only about its node, service and code', async (
   t.equal(silenced({ service: 'web', node: 'n2' }), '');
   t.equal(silenced({ alert: 'errors-high' }), 'errors visitors');
   t.equal(silenced({ alert: 'node-unhealthy', node: 'n2' }), 'twoUnhealthy');
-});
-
-t.test("a silenced node doesn't hide that visitors get errors", async (t) => {
-  const track = (...silences: SilenceTarget[]) =>
-    trackAlerts([], [conditions.down, conditions.visitors], { now: 0, afterMs: 0, silences });
-  t.match(track(), [{ isConsequence: false }, { isConsequence: true }]);
-  t.match(track({ node: 'n1' }), [{ isSilenced: true }, { isConsequence: false, isSilenced: undefined }]);
 });

@@ -1,22 +1,23 @@
 import type { SilenceTarget } from '@shoal/common';
 import type { Condition } from '../../records/feature/condition.js';
-
-/** Work on one node should cost no request, so these are news even then. */
-const harmVisitors: readonly string[] = ['errors-high', 'client-errors-high', 'change-bad'];
+import { harmfulCodes } from './incidents/with-incidents.js';
 
 function isOnly(name: string, names: readonly string[] = []): boolean {
   return names.length > 0 && names.every((one) => one === name);
 }
 
 function covers({ node, service, alert }: SilenceTarget, condition: Condition): boolean {
-  const { subject, nodes, backendNodes, services, notice } = condition;
+  const { code, subject, backendNodes, notice, incident } = condition;
   const isAbout = (kind: string, name: string) => subject.kind === kind && subject.name === name;
-  const onNode = (name: string) =>
-    isAbout('node', name) || isOnly(name, condition.code === 'backend-down' ? backendNodes : nodes);
-  if (alert !== undefined && alert !== condition.code && alert !== notice?.code) return false;
+  const nodes = incident?.nodes ?? (code === 'backend-down' ? backendNodes : condition.nodes);
+  const services = incident ? [incident.service ?? ''] : condition.services;
+  if (alert !== undefined && alert !== code && alert !== notice?.code) return false;
   if (service !== undefined && !isAbout('service', service) && !isOnly(service, services)) return false;
-  if (node === undefined) return true;
-  return onNode(node) && ((service ?? alert) !== undefined || !harmVisitors.includes(condition.code));
+  // Several lost nodes are one incident, which has the first of them as its subject.
+  if (node !== undefined && !isOnly(node, nodes) && (incident || !isAbout('node', node))) return false;
+  // Planned work should cost no request, so errors are news unless the silence names them or their service.
+  const isHarmful = incident?.isHarmful || harmfulCodes.includes(code);
+  return !isHarmful || service !== undefined || harmfulCodes.includes(alert ?? '');
 }
 
 /** Whether one of the silences covers all that the condition is about. */

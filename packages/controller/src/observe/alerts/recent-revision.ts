@@ -2,7 +2,9 @@ import type { RolloutView } from '@shoal/common';
 import type { Alert, RecentRevision } from './track-alerts.js';
 
 /** Rollouts that ended earlier are no likely cause, ms. */
-const shortlyMs = 10 * 60_000;
+export const shortlyMs: number = 10 * 60_000;
+/** So many of the newest rollouts are considered. */
+export const recentRollouts = 5;
 
 /**
  * The newest revision that may explain failing requests: shortly before, it changed the service, and most of the nodes
@@ -10,7 +12,13 @@ const shortlyMs = 10 * 60_000;
  */
 export function recentRevision(
   rollouts: readonly RolloutView[],
-  { code, subject, nodes, backendNodes, since }: Alert,
+  {
+    code,
+    subject,
+    nodes,
+    backendNodes,
+    since,
+  }: Pick<Alert, 'code' | 'subject' | 'nodes' | 'backendNodes' | 'since'>,
 ): RecentRevision | null {
   if (code !== 'errors-high' && code !== 'client-errors-high') return null;
   const names = new Set(backendNodes ?? nodes);

@@ -2,7 +2,7 @@ import { doubledWait, type SilenceTarget } from '@shoal/common';
 import { type Condition, keyOf } from '../../records/feature/condition.js';
 import type { HarmfulRelease } from '../watch/watcher.js';
 import type { AlertCode } from './alert-codes.js';
-import { consequencesIn } from './conditions/consequences.js';
+import { type Course, nextCourse } from './incidents/course.js';
 import { isSilenced } from './is-silenced.js';
 
 /** A revision that was rolled out shortly before an alert. */
@@ -23,8 +23,12 @@ export interface Alert extends Condition {
   readonly endedAt: number | null;
   /** It has lasted long enough to be sent. */
   readonly isDue: boolean;
-  /** Another alert explains it, so only that one is shown and sent. */
+  /** An incident explains it, or did a moment ago. */
   readonly isConsequence: boolean;
+  /** When an incident last explained it. Absent: never. */
+  readonly explainedAt?: number;
+  /** Absent: it is no incident. */
+  readonly course?: Course;
   /** A silence covers it, or did so when it ended. It is shown, but not sent. */
   readonly isSilenced?: boolean;
   /** How often it has ended and begun again. */
@@ -42,6 +46,8 @@ const holdMs = 60_000;
 const longestHoldMs = 30 * 60_000;
 /** Ended alerts are kept for this long, ms: for receivers that were offline, and to recognize them. */
 const keepEndedMs = 3_600_000;
+/** Consequences outlast their cause for a moment, and aren't news for this long, ms. */
+const outlastMs = 15_000;
 /** Most measured alerts at once. The others begin when some of these end. */
 const maxAlerts = 500;
 /** Of those that are made from notices, with one code. A warning on each of 5,000 nodes must leave room for others. */
@@ -68,14 +74,11 @@ export function isCurrent({ code, seenAt }: Alert, checkedAt: number): boolean {
   return checkedAt - seenAt <= (fluctuating.some((one) => one === code) ? fluctuationMs : 0);
 }
 
-function updated(
-  alert: Alert,
-  { condition, isConsequence }: { readonly condition: Condition; readonly isConsequence: boolean },
-  now: number,
-  afterMs: number,
-): Alert {
+function updated(alert: Alert, condition: Condition, now: number, afterMs: number): Alert {
   const isDue = alert.isDue || now - alert.since >= afterMs;
   const { since, endedAt, returns, revision, switchover } = alert;
+  const explainedAt = condition.isConsequence ? now : alert.explainedAt;
+  const course = nextCourse(alert.course, condition.incident);
   return {
     ...condition,
     since,
@@ -84,7 +87,9 @@ function updated(
     revision,
     seenAt: now,
     isDue,
-    isConsequence,
+    isConsequence: !condition.incident && explainedAt !== undefined && now - explainedAt < outlastMs,
+    ...(explainedAt !== undefined && { explainedAt }),
+    ...(course && { course }),
     ...(switchover && { switchover }),
   };
 }
@@ -95,18 +100,18 @@ function rested(alert: Alert, now: number): Alert {
 }
 
 /** Those of the new conditions for which there is room. */
-function admitted<Found extends { readonly condition: Condition }>(
-  found: readonly Found[],
-  alerts: readonly Alert[],
-): Found[] {
+function admitted(found: readonly Condition[], alerts: readonly Alert[]): Condition[] {
   const counts = new Map<string, number>();
   const count = (condition: Condition): boolean => {
-    const [kind, limit] = condition.notice ? [condition.code, maxPerNoticeCode] : ['', maxAlerts];
+    const [kind, limit] =
+      condition.notice && !condition.incident
+        ? [condition.code, maxPerNoticeCode]
+        : [condition.isConsequence ? 'explained' : '', maxAlerts];
     counts.set(kind, (counts.get(kind) ?? 0) + 1);
     return (counts.get(kind) ?? 0) <= limit;
   };
   for (const alert of alerts) if (alert.notice === undefined || isActive(alert)) count(alert);
-  return found.filter(({ condition }) => count(condition));
+  return found.filter(count);
 }
 
 interface Tracking {
@@ -124,14 +129,7 @@ export function trackAlerts(
   conditions: readonly Condition[],
   { now, afterMs, silences = [] }: Tracking,
 ): readonly Alert[] {
-  // A silenced cause must not hide what it does to others.
-  const consequences = consequencesIn(conditions.filter((condition) => !isSilenced(condition, silences)));
-  const present = new Map(
-    conditions.map((condition) => [
-      keyOf(condition),
-      { condition, isConsequence: consequences.has(condition) },
-    ]),
-  );
+  const present = new Map(conditions.map((condition) => [keyOf(condition), condition]));
   const kept = alerts
     .filter(({ endedAt }) => endedAt === null || now - endedAt < keepEndedMs)
     .map((alert) => {
@@ -141,22 +139,22 @@ export function trackAlerts(
     });
   const active = new Set(kept.filter(isActive).map(keyOf));
   const beginning = admitted(
-    [...present.values()].filter(({ condition }) => !active.has(keyOf(condition))),
+    [...present.values()].filter((condition) => !active.has(keyOf(condition))),
     kept,
   );
-  const begun = beginning.map(({ condition, isConsequence }): Alert => {
+  const begun = beginning.map((condition): Alert => {
     const key = keyOf(condition);
     const before = kept.findLast((alert) => keyOf(alert) === key);
-    return {
-      ...condition,
+    const returns = before === undefined ? 0 : before.returns + 1;
+    const start = {
       since: now,
       seenAt: now,
       endedAt: null,
-      isDue: afterMs === 0,
-      isConsequence,
-      returns: before === undefined ? 0 : before.returns + 1,
+      isDue: false,
+      isConsequence: false,
       revision: null,
     };
+    return updated({ ...condition, ...start, returns }, condition, now, afterMs);
   });
   return [...kept, ...begun].map((alert) => {
     // What was last seen during a silence stays quiet, also if that ends before the alert does.

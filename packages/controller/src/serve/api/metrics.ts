@@ -1,4 +1,5 @@
 import { type NodeView, rolloutStatuses } from '@shoal/common';
+import { nodeVerdict } from '@shoal/common/words';
 import { Counter, Histogram, type Registry } from 'prom-client';
 import { addGauge, addSeries, addTotal } from '../../base/metrics/metric-kinds.js';
 import type { Store } from '../../base/store/store.js';
@@ -106,7 +107,9 @@ function addClusterMetrics(
   registry: Registry,
   { nodes, rollouts, store, logs, stats, traffic }: MetricsDeps,
 ): void {
-  addCounts(registry, 'shoal_nodes', 'Nodes by status.', nodeStatuses, async () => nodes.views());
+  addCounts(registry, 'shoal_nodes', 'Nodes by status.', nodeStatuses, async () =>
+    nodes.views().map((node) => ({ status: nodeVerdict(node) })),
+  );
   addCounts(registry, 'shoal_rollouts', 'The newest 100 rollouts by status.', rolloutStatuses, () =>
     rollouts.statuses(100),
   );

@@ -519,7 +519,10 @@ export function createFakeParts(store: Store = new MemoryStore()): FakeParts {
       update: async () => ({ revision: 2, changed: true }),
     },
     controllerChanges: fakeControllerChanges,
-    alerts: { test: async () => [{ receiver: 'webhook chat.example.com', error: null }] },
+    alerts: {
+      test: async () => [{ receiver: 'webhook chat.example.com', error: null }],
+      incidents: () => [],
+    },
     silences: { list: () => [silence], add: async () => silence, remove: async () => silence },
   };
 }

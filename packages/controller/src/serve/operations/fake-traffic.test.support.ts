@@ -16,11 +16,23 @@ const figures: TrafficFigures = {
 export const service: ServiceView = {
   name: 'web',
   blueprint: 'nginx@1.1.0',
+  verdict: 'healthy',
   members: { serving: 1 },
+  serving: { healthy: 1 },
   hasTraffic: true,
   traffic: figures,
   notices: [],
-  nodes: [{ node: 'web1', site: 'berlin', state: 'serving', reason: '', since: 1, traffic: figures }],
+  nodes: [
+    {
+      node: 'web1',
+      site: 'berlin',
+      state: 'serving',
+      health: 'healthy',
+      reason: '',
+      since: 1,
+      traffic: figures,
+    },
+  ],
   backends: [
     {
       balancer: 'lb',

@@ -10,6 +10,7 @@ import {
   scopeListHas,
   version,
 } from '@shoal/common';
+import { nodeVerdict } from '@shoal/common/words';
 import type { ResolvedScope } from '../../base/callers/resolved-scope.js';
 import type { GitSource } from '../../changes/git/git-source.js';
 import { scopedDrains } from '../../changes/scopes/scoped-views.js';
@@ -29,6 +30,7 @@ import {
   refusedNotices,
   refusedRequests,
 } from '../../observe/alerts/refused-requests.js';
+import { type Causes, markExplained, noCauses } from '../../observe/causes/causes.js';
 import type { StatStorage } from '../../observe/telemetry/storage.js';
 import { type ContainedFailures, failureNotice } from '../../records/feature/contained-failures.js';
 import type { Backups } from '../../recovery/backup/backups.js';
@@ -38,13 +40,6 @@ import { hostNotices } from './host-notices.js';
 import { nodeNotices } from './node-notices.js';
 import { isUnsettled, rolloutNotices } from './rollout-notices.js';
 import { scopedSources } from './scoped-sources.js';
-
-/** The causes of the present problems. */
-export interface Causes {
-  readonly notices: readonly Notice[];
-  /** Whether another notice only repeats one of them, or reports its effect. */
-  readonly explains: (notice: Notice) => boolean;
-}
 
 export interface StatusDeps {
   readonly causes: (scope?: ResolvedScope) => Promise<Causes>;
@@ -112,7 +107,7 @@ export class ClusterStatus {
       tier: licensed.tier,
       license: licensed,
       revision: { running: versions.lastSuccess, latest: versions.latest },
-      nodes: countWords(views.map(({ status }) => status)),
+      nodes: countWords(views.map(nodeVerdict)),
       leases: countWords(views.flatMap(({ lease }) => lease?.state ?? [])),
       drained: drains.all(),
       backup: this.#deps.backups.view(),
@@ -130,11 +125,14 @@ export class ClusterStatus {
     const found = own === undefined ? holds.notices() : [...own, ...(await this.#deps.notices(views, false))];
     const notices = [...listed.notices, ...found];
     const warnings = [...licensed.warnings, ...notices].map(noticeText);
-    if (own === undefined || !causes?.notices.length) return { ...view, notices, warnings };
-    const marked = notices.map((notice) =>
-      causes.explains(notice) ? { ...notice, isExplained: true } : notice,
-    );
-    return { ...view, causes: causes.notices, notices: marked, warnings };
+    if (own === undefined || !causes?.faults.length) return { ...view, notices, warnings };
+    const { faults } = causes;
+    return {
+      ...view,
+      causes: faults.map(({ notice }) => notice),
+      notices: markExplained(notices, faults),
+      warnings,
+    };
   }
 
   /** All notices, also the license's, without those that alerts show. Alerts are made from them. */
@@ -142,7 +140,7 @@ export class ClusterStatus {
     const { notices, license } = await new ClusterStatus({
       ...this.#deps,
       alerts: { notices: () => this.#deps.alerts.notices(() => false) },
-      causes: async () => ({ notices: [], explains: () => false }),
+      causes: async () => noCauses,
     }).view();
     return [...license.warnings.map(({ message: _, ...notice }) => notice), ...notices];
   }

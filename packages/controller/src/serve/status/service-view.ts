@@ -13,12 +13,16 @@ import {
   votersOf,
 } from '@shoal/common';
 import { hasDeparted } from '../../fleet/nodes/node-view.js';
+import { type Causes, markExplained } from '../../observe/causes/causes.js';
 import type { RecentTraffic, StatStorage } from '../../observe/telemetry/storage.js';
+import { countWords } from './cluster-status.js';
 import { type FoundBackend, noRequests } from './service-backends.js';
 import { memberState } from './service-members.js';
+import { serviceVerdict } from './service-verdict.js';
 
 /** What is known about all services at one time. Traffic is that of the last minute. */
 export interface KnownServices {
+  readonly causes: Causes;
   readonly alerts: readonly Notice[];
   readonly blueprints: BlueprintSet;
   readonly nodes: readonly NodeView[];
@@ -56,19 +60,27 @@ export function serviceView(name: string, service: ServiceSpec, known: KnownServ
       ...summary
     }) => summary,
   );
-  const members: Record<string, number> = {};
-  for (const { state } of nodes) members[state] = (members[state] ?? 0) + 1;
-  const traffic = known.totals.get(name) ?? noRequests;
+  const faults = known.causes.faults.filter(
+    ({ services, affectedServices }) => services.includes(name) || affectedServices.includes(name),
+  );
+  const notices = markExplained(noticesOf(name, nodes, backends, known.alerts), known.causes.faults);
+  const verdict = serviceVerdict(name, nodes, faults, notices);
+  const counted = known.totals.get(name) ?? noRequests;
+  // A service that is down logs nothing, so its last minute only has the good requests from before.
+  const traffic = verdict === 'down' && counted.errors === 0 ? { ...counted, errorRate: null } : counted;
   return {
     name,
     blueprint: blueprint === undefined ? service.blueprint : `${blueprint.name}@${blueprint.version}`,
     ...(service.count === undefined ? {} : { count: service.count }),
-    members,
+    verdict,
+    members: countWords(nodes.map(({ state }) => state)),
+    serving: countWords(nodes.filter(({ state }) => state === 'serving').map(({ health }) => health)),
     hasTraffic: known.withAccessLog.has(name) || traffic.requests > 0,
     ...(known.withCalls?.has(name) && { hasCalls: true }),
     traffic,
     ...(known.trafficSince === undefined ? {} : { trafficSince: known.trafficSince }),
-    notices: noticesOf(name, nodes, backends, known.alerts),
+    ...(faults.length > 0 && { causes: faults.map(({ notice }) => notice) }),
+    notices,
     nodes,
     backends,
     ...(reports.length === 0 ? {} : { reports }),
@@ -93,7 +105,7 @@ function noticesOf(
 function membersOf(
   name: string,
   service: ServiceSpec,
-  { nodes, traffic, metrics, blueprints }: KnownServices,
+  { nodes, traffic, metrics, blueprints, causes }: KnownServices,
 ): ServiceMember[] {
   const isReplicated = blueprints.get(service.blueprint)?.health?.primary !== undefined;
   const voters = votersOf(service, blueprints.get(service.blueprint));
@@ -111,6 +123,8 @@ function membersOf(
       node: node.name,
       site: node.site,
       ...memberState(node, name),
+      health: 'unknown' as const,
+      ...causes.instance(name, node.name),
       ...(isReplicated ? replication(name, node, metrics) : {}),
       ...(voters.includes(node.name) && { voter: true }),
       traffic: figures.get(node.name) ?? noRequests,

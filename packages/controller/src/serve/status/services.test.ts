@@ -7,6 +7,7 @@ import {
 } from '@shoal/common';
 import t from 'tap';
 import { versionsOf } from '../../fleet/rollout/versions.test.support.js';
+import { noCauses } from '../../observe/causes/causes.js';
 import type { RecentTraffic } from '../../observe/telemetry/storage.js';
 import { node } from '../operations/fake-views.test.support.js';
 import { backendsOf, noRequests } from './service-backends.js';
@@ -113,6 +114,7 @@ function services(change: Partial<ServicesDeps> = {}): Services {
   };
   return new Services({
     alerts: { notices: () => [] },
+    causes: async () => noCauses,
     rollouts: { versions: versionsOf({ latest: 3, active: 2 }, [], { spec, blueprints, secrets: {} }) },
     nodes: { views: () => nodes, ask },
     traffic: {

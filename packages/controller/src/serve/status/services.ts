@@ -23,6 +23,7 @@ import type { AgentClient } from '../../fleet/nodes/agent-client.js';
 import type { Nodes } from '../../fleet/nodes/nodes.js';
 import type { Rollouts } from '../../fleet/rollout/rollouts.js';
 import type { Alerts } from '../../observe/alerts/alerts.js';
+import type { Causes } from '../../observe/causes/causes.js';
 import type { StatStorage, TrafficStorage } from '../../observe/telemetry/storage.js';
 import { servicesWithAccessLog } from './access-logs.js';
 import { logNotes } from './log-notes.js';
@@ -38,6 +39,7 @@ export interface ServicesDeps {
   readonly traffic: Pick<TrafficStorage, 'query' | 'recent' | 'receivingSince'>;
   readonly stats: Pick<StatStorage, 'query' | 'latest'>;
   readonly alerts: Pick<Alerts, 'notices'>;
+  readonly causes: (scope?: ResolvedScope) => Promise<Causes>;
   /** Default: no service is closed. */
   readonly firewall?: Pick<ClusterFirewall, 'isClosed'>;
   /** ms since the epoch. */
@@ -205,6 +207,7 @@ export class Services {
       scopeListHas(scope?.scope.services, caller),
     );
     const known = {
+      causes: await this.#deps.causes(scope),
       alerts: alerts.notices(({ code, notice }) => notice === undefined || code === 'data-backup-late'),
       blueprints,
       nodes,

@@ -13,6 +13,7 @@ import type { FirewallReports } from '../../fleet/firewall/firewall-reports.js';
 import type { Nodes } from '../../fleet/nodes/nodes.js';
 import type { Rollouts } from '../../fleet/rollout/rollouts.js';
 import type { Alerts } from '../../observe/alerts/alerts.js';
+import type { Causes } from '../../observe/causes/causes.js';
 import type {
   RecentCounts,
   RecentTraffic,
@@ -21,12 +22,12 @@ import type {
 } from '../../observe/telemetry/storage.js';
 import { withCurrentRates } from '../../observe/telemetry/traffic/current-rates.js';
 import { isLinkDivision } from '../../observe/telemetry/traffic/period-counts.js';
-import type { Causes } from '../status/cluster-status.js';
 import { scopedSources } from '../status/scoped-sources.js';
 import { noRequests } from '../status/service-backends.js';
+import { causesOf } from './causes-of.js';
 import { diagnose } from './diagnose.js';
 import { calledServices, entryServices } from './entry-services.js';
-import { explainedBy, faultsOf } from './faults.js';
+import { faultsOf } from './faults.js';
 import { gatewayTraffic } from './gateway-traffic.js';
 import { Graph } from './graph.js';
 import { instancesOf } from './instances.js';
@@ -34,7 +35,7 @@ import { linkTraffic } from './link-traffic.js';
 import { Releases, type ReleasesDeps } from './releases.js';
 import { SharedResults } from './shared-results.js';
 import type { Snapshot } from './snapshot.js';
-import { type Analysis, mostFaults, topologyView } from './topology-view.js';
+import { type Analysis, topologyView } from './topology-view.js';
 import { wiringOf } from './wiring.js';
 
 export interface ClusterTopologyDeps {
@@ -93,13 +94,14 @@ export class ClusterTopology {
         ),
       gateways,
     );
-    const refusals = this.#deps.firewallReports?.refusals(scope && snapshot.hasService) ?? new Map();
-    return topologyView(this.#analyze(snapshot, scope), traffic, refusals);
+    return topologyView(this.#analyze(snapshot, scope), traffic);
   }
 
   /** The map's faults alone, which need no latencies. */
   causes(scope?: ResolvedScope): Promise<Causes> {
-    return this.#causes.get(this.#keyOf(scope), () => this.#findCauses(scope));
+    return this.#causes.get(this.#keyOf(scope), async () =>
+      causesOf(this.#analyze(await this.#snapshot(scope), scope)),
+    );
   }
 
   /** The start and the end of a rollout show at once. */
@@ -110,15 +112,6 @@ export class ClusterTopology {
       versions.latest,
       current.map(({ status, queued }) => queued ?? status),
     ]);
-  }
-
-  async #findCauses(scope: ResolvedScope | undefined): Promise<Causes> {
-    const { snapshot, instances, faults: all } = this.#analyze(await this.#snapshot(scope), scope);
-    const faults = all.slice(0, mostFaults);
-    return {
-      notices: faults.map(({ notice }) => notice),
-      explains: explainedBy(faults, snapshot, instances),
-    };
   }
 
   /**
@@ -192,11 +185,14 @@ export class ClusterTopology {
     const sources = scope === undefined ? this.#deps : scopedSources(this.#deps, scope);
     const isShown = ({ node, service }: RecentCounts) => scope?.has(node, service) ?? true;
     const views = scope === undefined ? all : sources.nodes.views();
+    const hasService = (service: string) => scopeListHas(scope?.scope.services, service);
+    let refusals: ReturnType<Snapshot['refusals']> | undefined;
     return {
       now: now(),
       graph: new Graph(wiringOf(content), all),
       nodes: new Map(views.map((node) => [node.name, node])),
-      hasService: (service) => scopeListHas(scope?.scope.services, service),
+      hasService,
+      refusals: () => (refusals ??= this.#deps.firewallReports?.refusals(scope && hasService) ?? new Map()),
       hasAllNodes: scope?.scope.sites === undefined,
       samples: sources.stats.latest(),
       errors: traffic.recentErrors(errorPeriodsMs).map((rows) => rows.filter(isShown)),

@@ -45,7 +45,7 @@ test('a backend is blamed, not its load balancer', async (cluster, t) => {
   t.match((await cluster.topology.view()).faults, [
     { affected: ['entry:lb:shop.example', 'service:lb'], logs: { service: 'shop', node: 'n3' } },
   ]);
-  const { explains } = await cluster.topology.causes();
+  const { explains = () => false } = (await cluster.topology.causes()).faults[0] ?? {};
   t.same(
     [alert('backend-down', 'lb'), alert('errors-high', 'lb'), alert('task-failed', 'shop')].map(explains),
     [true, true, false],

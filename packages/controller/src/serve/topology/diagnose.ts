@@ -1,4 +1,10 @@
-import { getOrAdd, memoizeByIdentity, type Notice, type TopologyEdge } from '@shoal/common';
+import {
+  getOrAdd,
+  memoizeByIdentity,
+  type Notice,
+  type TopologyEdge,
+  type TopologyHealth,
+} from '@shoal/common';
 import { hasDeparted } from '../../fleet/nodes/node-view.js';
 import { traceCauses } from '../../observe/causes/trace-causes.js';
 import type { Vertex } from './graph.js';
@@ -136,7 +142,8 @@ function failsCheck({ symptom }: Instance): boolean {
   return symptom === 'unhealthy' || symptom === 'unreachable';
 }
 
-function answers(instance: Instance): boolean {
+/** Whether clients get answers from it, good or bad. */
+export function answers(instance: Instance): boolean {
   return (instance.state === 'serving' || instance.state === 'draining') && !failsCheck(instance);
 }
 
@@ -275,4 +282,10 @@ function judgeEntry(
     service: inherited.length > 0 ? 'degraded' : 'normal',
     suspects: [],
   };
+}
+
+/** The health of an instance of the vertex with this finding. */
+export function instanceHealth(one: Instance, finding: Finding | undefined): TopologyHealth {
+  if (one.symptom === undefined) return one.isConfirmed ? 'healthy' : 'unknown';
+  return one.symptom === 'lost' || finding?.unexplained.has(one) ? 'failing' : 'affected';
 }

@@ -11,17 +11,24 @@ import {
   utcTime,
 } from '@shoal/common';
 import { logViewPath } from '@shoal/common/log-search';
+import type { Fault } from '../../observe/causes/causes.js';
 import { type Cause, type Diagnosis, keyOf } from './diagnose.js';
+import { explainedBy } from './explained-by.js';
 import type { Vertex } from './graph.js';
 import type { Instance, Instances, Symptom } from './instances.js';
+import { leadFor } from './leads.js';
 import { releaseFor } from './releases.js';
 import type { Release, Snapshot } from './snapshot.js';
+import { visitorImpact } from './visitors.js';
 
 interface Description
   extends Pick<NoticeDraft, 'code' | 'subject'>,
-    Partial<Pick<Notice, 'severity' | 'at' | 'actions'>> {
+    Partial<Pick<Notice, 'severity' | 'at' | 'actions'>>,
+    Partial<Pick<Fault, 'nodes' | 'errorShare' | 'remedy'>> {
   readonly what: string;
   readonly more?: string;
+  /** A sentence about the change that may have caused it. */
+  readonly change?: string;
   readonly logs: TopologyFault['logs'];
 }
 
@@ -29,23 +36,26 @@ interface Reach {
   readonly cause: Cause;
   readonly vertices: Set<Vertex>;
   readonly affected: Set<Vertex>;
+  /** It explains no present symptom. */
+  readonly isPast?: boolean;
 }
 
 /** Alerts by the kind and name of their subject. */
 type AlertIndex = ReadonlyMap<string, readonly Notice[]>;
 
 const named = 3;
+const slowCauses = ['instances-hanging', 'instances-slow', 'latency-high'];
 const serviceSymptoms = ['errors-high', 'backend-down', 'latency-high', 'client-errors-high'];
 
 /** The causes in words. The most severe come first, and among those the ones that affect most. */
-export function faultsOf(snapshot: Snapshot, instances: Instances, diagnosis: Diagnosis): TopologyFault[] {
+export function faultsOf(snapshot: Snapshot, instances: Instances, diagnosis: Diagnosis): Fault[] {
   const alerts = new Map<string, Notice[]>();
   for (const alert of snapshot.alerts.filter(
     ({ code }) => code === 'node-unhealthy' || serviceSymptoms.includes(code),
   ))
     getOrAdd(alerts, `${alert.subject.kind}:${alert.subject.name}`, () => []).push(alert);
   const faults = reachOf(diagnosis, snapshot).map((reach) =>
-    faultOf(describe(reach, snapshot, instances, alerts), reach),
+    faultOf(describe(reach, snapshot, instances, alerts), reach, snapshot, instances),
   );
   const rank = ({ notice }: TopologyFault) => Number(notice.severity === 'critical');
   return faults.sort((a, b) => rank(b) - rank(a) || b.affected.length - a.affected.length);
@@ -66,36 +76,61 @@ function reachOf({ findings, lost }: Diagnosis, { releases, graph }: Snapshot): 
   // A failed release stays a fault until its service changes again, also when it no longer explains anything.
   for (const { failure } of releases) {
     const vertex = graph.services.get(failure?.service ?? '');
-    if (vertex !== undefined) add({ kind: 'release', vertex });
+    const cause = vertex && ({ kind: 'release', vertex } as const);
+    if (cause && !all.has(keyOf(cause))) all.set(keyOf(cause), { ...add(cause), isPast: true });
   }
   return [...all.values()];
 }
 
 function faultOf(
-  { what, more: reason = '', logs, actions = [], ...notice }: Description,
-  reach: Reach,
-): TopologyFault {
-  const affected = [...reach.affected].reverse();
-  const effect =
-    affected.length === 0
-      ? ''
-      : `It affects ${listed(
-          affected.map(({ name }) => name),
-          named,
-        )}`;
-  const more = [reason, effect].filter(Boolean).join('. ');
-  const text = `${what}${notice.at ? `, since ${utcTime(notice.at)}` : ''}${more && `. ${more}`}`;
+  {
+    what,
+    more: reason = '',
+    change,
+    logs,
+    actions = [],
+    nodes = [],
+    errorShare,
+    remedy,
+    ...draft
+  }: Description,
+  { vertices, affected: suffering, isPast }: Reach,
+  snapshot: Snapshot,
+  instances: Instances,
+): Fault {
+  const affected = [...suffering].reverse();
+  const entries = affected.filter(({ kind }) => kind === 'entry');
+  const visitors = visitorImpact(entries, slowCauses.includes(draft.code), instances, snapshot);
+  const names = affected.map(({ name }) => name);
+  const effect = names.length > 0 && `It affects ${listed(names, named)}`;
+  const more = [visitors?.text, reason, change, effect].filter(Boolean).join('. ');
+  const notice = createNotice({
+    severity: 'critical',
+    ...draft,
+    text: `${what}${draft.at ? `, since ${utcTime(draft.at)}` : ''}${more && `. ${more}`}`,
+    parts: { what, more },
+    actions: [logsAction(logs), ...actions],
+  });
+  const servicesIn = (all: Iterable<Vertex>) => [...all].flatMap(({ name, wiring }) => (wiring ? name : []));
   return {
-    notice: createNotice({
-      severity: 'critical',
-      ...notice,
-      text,
-      parts: { what, more },
-      actions: [logsAction(logs), ...actions],
-    }),
-    vertices: [...reach.vertices].map(({ id }) => id),
+    notice,
+    vertices: [...vertices].map(({ id }) => id),
     affected: affected.map(({ id }) => id),
     logs,
+    what,
+    reason,
+    services: servicesIn(vertices),
+    nodes,
+    affectedServices: servicesIn(affected),
+    ...(visitors && { visitors }),
+    ...(errorShare && { errorShare }),
+    ...(remedy && { remedy }),
+    explains: explainedBy(
+      { notice, nodes },
+      isPast ? suffering : vertices.union(suffering),
+      snapshot,
+      instances,
+    ),
   };
 }
 
@@ -125,7 +160,14 @@ function describe(reach: Reach, snapshot: Snapshot, instances: Instances, alerts
       };
       const nodes = all.filter(({ state }) => state === 'stopped').map(({ node }) => node);
       const more = `An operator has stopped it on ${listed(nodes, named)}`;
-      return { ...about, code: 'service-stopped', what: `${title} is stopped`, more, actions: [start] };
+      return {
+        ...about,
+        code: 'service-stopped',
+        what: `${title} is stopped`,
+        more,
+        nodes,
+        actions: [start],
+      };
     }
     case 'missing':
       return {
@@ -144,12 +186,13 @@ function describe(reach: Reach, snapshot: Snapshot, instances: Instances, alerts
         what: `${title} was interrupted a moment ago`,
       };
     case 'alert': {
-      const { text, parts = { what: text }, actions, ...alert } = cause.alert;
+      const { text, parts = { what: text, more: '' }, actions, ...alert } = cause.alert;
       return {
         ...about,
         ...alert,
         code: alert.code as NoticeCode,
-        ...parts,
+        what: parts.what,
+        change: parts.more,
         actions: actions.filter(({ code }) => code !== 'see'),
       };
     }
@@ -165,6 +208,7 @@ function describe(reach: Reach, snapshot: Snapshot, instances: Instances, alerts
         cause.instances,
         all,
         [...new Set(keys)].flatMap((key) => alerts.get(key) ?? []),
+        snapshot,
       );
     }
   }
@@ -189,6 +233,7 @@ function describeNodes(names: readonly string[], { vertices }: Reach, { nodes }:
     what: isOne ? `Node ${name} is ${state}` : `${names.length} nodes are ${state}: ${listed(names, named)}`,
     more: connected ? advice : services && `${isOne ? 'It' : 'They'} ran ${services}`,
     at: connected ? null : lastSeenAt,
+    nodes: names,
     actions: [seeAction(`shoal node show ${name}`, `/nodes/${name}`)],
     // Its last lines can be older than the period that searches show by default.
     logs: { node: name, ...(lastSeenAt && !connected ? { since: Math.max(0, lastSeenAt - 600_000) } : {}) },
@@ -215,6 +260,7 @@ function describeRelease(service: string, instances: readonly Instance[], releas
     what: `Revision ${revision} of ${service} ${outcomes[state]}`,
     more: [node === undefined ? message : `On ${node}: ${message}`, rollback].filter(Boolean).join('. '),
     at: startedAt,
+    nodes: node === undefined ? [] : [node],
     actions: [seeAction(`shoal rollout show --revision ${revision}`, `/rollouts/${revision}`)],
     logs: { service, ...(node && { node }), since: startedAt },
   };
@@ -234,6 +280,7 @@ function describeInstances(
   sick: readonly Instance[],
   all: readonly Instance[],
   alerts: readonly Notice[],
+  snapshot: Snapshot,
 ): Description {
   const [symptom = 'unhealthy', usual] =
     predicates.find(([kind]) => sick.some((one) => one.symptom === kind)) ?? [];
@@ -252,6 +299,7 @@ function describeInstances(
     symptom === 'errors'
       ? alerts.find(({ actions }) => actions.some(({ code }) => code === 'revision-diff'))
       : undefined;
+  const lead = isOutside ? undefined : leadFor(service, sick, all, snapshot);
   return {
     code: `instances-${symptom}`,
     severity: symptom === 'slow' ? 'warning' : 'critical',
@@ -259,38 +307,13 @@ function describeInstances(
     what: isOutside
       ? `Outside backend ${nodes} of ${service} ${predicate}`
       : `${titleOf(vertex)} ${predicate} on ${where}`,
-    more: [`On ${node}: ${reason}`, change?.parts?.more].filter(Boolean).join('. '),
+    more: [`On ${node}: ${reason}`, lead?.text].filter(Boolean).join('. '),
+    change: change?.parts?.more ?? '',
+    nodes: isOutside ? [] : sick.map((one) => one.node),
+    errorShare: Math.max(0, ...sick.map(({ errorShare = 0 }) => errorShare)),
+    ...(lead && { remedy: lead.remedy }),
     at: times.length === 0 ? null : Math.min(...times),
     actions: change?.actions.filter(({ code }) => code === 'revision-diff') ?? [],
     logs: { service, ...(worst.length === 1 && !isOutside && { node }) },
   };
-}
-
-/** Finds the notices that only repeat these faults, or report their effects. */
-export function explainedBy(
-  faults: readonly TopologyFault[],
-  { graph, nodes, releases }: Snapshot,
-  instances: Instances,
-): (notice: Notice) => boolean {
-  const keys = new Set(faults.map(({ notice }) => `${notice.code} ${notice.subject.name}`));
-  const add = (codes: readonly string[], name: string) => {
-    for (const code of codes) keys.add(`${code} ${name}`);
-  };
-  const troubled = new Set(faults.flatMap(({ vertices, affected }) => [...vertices, ...affected]));
-  for (const [name, vertex] of graph.services) {
-    if ([...vertex.edges.keys()].some(({ id }) => troubled.has(id))) add(['backend-down'], name);
-    if (!troubled.has(vertex.id)) continue;
-    add(['errors-high', 'latency-high'], name);
-    for (const { node, symptom } of instances.get(vertex)?.values() ?? [])
-      if (symptom === 'unhealthy') add(['node-unhealthy'], node);
-  }
-  const hasFailed = (revision: number | undefined) => keys.has(`rollout-failed ${revision}`);
-  for (const { revision, restoredBy } of releases)
-    if (restoredBy !== undefined && hasFailed(revision)) add(['revision-restored'], String(restoredBy));
-  for (const { name, status, failed } of nodes.values()) {
-    if (status === 'down' && faults.some(({ notice }) => notice.subject.kind === 'node'))
-      add(['node-down'], name);
-    if (hasFailed(failed?.revision)) add(['node-failed'], name);
-  }
-  return ({ code, subject }) => keys.has(`${code} ${subject.name}`);
 }

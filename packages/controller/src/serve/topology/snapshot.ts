@@ -1,4 +1,4 @@
-import type { FailureView, NodeView, Notice, RolloutNodeStatus } from '@shoal/common';
+import type { FailureView, NodeView, Notice, RolloutNodeStatus, VisitorView } from '@shoal/common';
 import type { AlertSettings } from '../../observe/alerts/settings.js';
 import type { RecentCounts, RecentTraffic, StatStorage } from '../../observe/telemetry/storage.js';
 import type { Graph } from './graph.js';
@@ -43,6 +43,8 @@ export interface Snapshot {
   readonly slow: readonly RecentCounts[];
   readonly limits: Pick<AlertSettings, 'errorRate' | 'minRequests'>;
   readonly alerts: readonly Notice[];
+  /** Whom the firewall of each service has refused lately. */
+  readonly refusals: () => ReadonlyMap<string, readonly VisitorView[]>;
   readonly releases: readonly Release[];
   /** When a service last failed its clients or changed its primary; 0: not known. */
   readonly interruptedAt: (service: string) => number;

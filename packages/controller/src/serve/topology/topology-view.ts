@@ -1,24 +1,19 @@
-import type {
-  TopologyFault,
-  TopologyHealth,
-  TopologyInstance,
-  TopologyVertex,
-  TopologyView,
-  VisitorView,
-} from '@shoal/common';
+import type { TopologyInstance, TopologyVertex, TopologyView } from '@shoal/common';
+import type { Fault } from '../../observe/causes/causes.js';
 import { countWords } from '../status/cluster-status.js';
-import type { Diagnosis, Finding } from './diagnose.js';
+import { type Diagnosis, type Finding, instanceHealth } from './diagnose.js';
 import type { Vertex } from './graph.js';
 import type { Instance, Instances } from './instances.js';
 import type { LinkTraffic } from './link-traffic.js';
 import type { Snapshot } from './snapshot.js';
+import { isDown, isSilent } from './visitors.js';
 
 /** A snapshot with all that follows from it. */
 export interface Analysis {
   readonly snapshot: Snapshot;
   readonly instances: Instances;
   readonly diagnosis: Diagnosis;
-  readonly faults: readonly TopologyFault[];
+  readonly faults: readonly Fault[];
 }
 
 const mostInstances = 12;
@@ -27,13 +22,10 @@ const mostRefused = 3;
 export const mostFaults = 50;
 const natural = new Intl.Collator('en', { numeric: true });
 
-/** The map as operations return it. `refusals`: the firewall's, by service. */
-export function topologyView(
-  analysis: Analysis,
-  traffic: LinkTraffic,
-  refusals: ReadonlyMap<string, readonly VisitorView[]>,
-): TopologyView {
-  const { instances, diagnosis, faults } = analysis;
+/** The map as operations return it. */
+export function topologyView(analysis: Analysis, traffic: LinkTraffic): TopologyView {
+  const { snapshot, instances, diagnosis, faults } = analysis;
+  const refusals = snapshot.refusals();
   const shown = shownVertices(analysis);
   const failing = new Set(faults.flatMap(({ vertices }) => vertices));
   const affected = new Set(faults.flatMap((fault) => fault.affected));
@@ -42,7 +34,14 @@ export function topologyView(
       [...own.values()].some((one) => one.isConfirmed) ? vertex : [],
     ),
   );
-  const isMisleading = (vertex: Vertex) => affected.has(vertex.id) && traffic.mayLackErrors(vertex);
+  const isCutOff = (vertex: Vertex) =>
+    vertex.kind === 'entry'
+      ? affected.has(vertex.id) && isDown(vertex, instances, snapshot)
+      : failing.has(vertex.id) && isSilent(vertex, instances, snapshot);
+  // What is down logs nothing, so its last minute only has the good requests from before.
+  const isMisleading = (vertex: Vertex) =>
+    (affected.has(vertex.id) && traffic.mayLackErrors(vertex)) ||
+    (isCutOff(vertex) && !traffic.ofVertex(vertex)?.errors);
   const works = (vertex: Vertex): boolean => {
     if (vertex.kind === 'entry') return [...vertex.edges.keys(), ...(vertex.backends ?? [])].every(works);
     const { requests = 0, errors = 0 } = traffic.ofVertex(vertex) ?? {};
@@ -68,6 +67,7 @@ export function topologyView(
       name,
       detail,
       health,
+      ...(kind === 'entry' && isCutOff(vertex) && { isDown: true }),
       ...(figures && { traffic: figures }),
       ...(backends && { backends }),
       ...(refused.length > 0 && { refused }),
@@ -80,7 +80,15 @@ export function topologyView(
       return shown.has(to) ? { from: from.id, to: to.id, kind, ...figures } : [];
     }),
   );
-  return { vertices, edges, faults: faults.slice(0, mostFaults) };
+  const listed = faults
+    .slice(0, mostFaults)
+    .map(({ notice, vertices: where, affected: suffering, logs }) => ({
+      notice,
+      vertices: where,
+      affected: suffering,
+      logs,
+    }));
+  return { vertices, edges, faults: listed };
 }
 
 /** The services in the scope, with their entries and outside servers. */
@@ -98,10 +106,7 @@ function instanceViews(
   all: readonly Instance[],
   finding: Finding | undefined,
 ): Pick<TopologyVertex, 'counts' | 'instances' | 'rollout'> {
-  const healthOf = (one: Instance): TopologyHealth => {
-    if (one.symptom === undefined) return one.isConfirmed ? 'healthy' : 'unknown';
-    return one.symptom === 'lost' || finding?.unexplained.has(one) ? 'failing' : 'affected';
-  };
+  const healthOf = (one: Instance) => instanceHealth(one, finding);
   const listed = new Set<Instance>();
   const priorities: readonly ((one: Instance) => unknown)[] = [
     (one) => one.primary,

@@ -9,6 +9,7 @@ import {
   type Spec,
   type SpecContent,
   servicesOn,
+  type VisitorView,
 } from '@shoal/common';
 import type { Test } from 'tap';
 import { ResolvedScope } from '../../base/callers/resolved-scope.js';
@@ -51,6 +52,7 @@ export class TestCluster {
   /** The metrics of `n1`. */
   metrics: Record<string, number> = {};
   alerts: Notice[] = [];
+  readonly refusals: Map<string, VisitorView[]> = new Map();
   slow: RecentTraffic[] = [];
   readonly rollouts: {
     current: RolloutState[];
@@ -114,6 +116,7 @@ export class TestCluster {
         limits: { errorRate: 0.05, minRequests: 20 },
         slowTraffic: () => this.slow,
       },
+      firewallReports: { refusals: () => this.refusals },
       now: () => clock.now,
     });
   }
@@ -154,6 +157,6 @@ export class TestCluster {
 
   /** The headlines of the causes. */
   async causes(scope?: Scope): Promise<unknown[]> {
-    return (await this.topology.causes(scope && this.scope(scope))).notices.map(({ parts }) => parts?.what);
+    return (await this.topology.causes(scope && this.scope(scope))).faults.map(({ what }) => what);
   }
 }

@@ -632,6 +632,8 @@ export const controllerReasons = {
   'setting-changed': 'conflict',
   /** Somebody has changed it since the state in `basedOn` or `unchangedSince`. Load it again. */
   'changed-meanwhile': 'conflict',
+  /** No incident has this ID. Only the last 100 that have ended are kept. */
+  'incident-not-found': 'not_found',
   /** No silence has this ID. It may have ended. */
   'silence-not-found': 'not_found',
   /** A cluster can have 200 silences at a time. */

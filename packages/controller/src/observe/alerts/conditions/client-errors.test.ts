@@ -1,8 +1,7 @@
 import type { TrafficView } from '@shoal/common';
 import t from 'tap';
-import { figures, nodeNamed } from '../facts.test.support.js';
+import { figures } from '../facts.test.support.js';
 import { clientErrors } from './client-errors.js';
-import { consequencesIn } from './consequences.js';
 
 /** 2xx, 4xx, and those of the 4xx that the license refused, in a step of ten seconds. Null: 100 of unknown class. */
 type Step = readonly [good: number, bad: number, refused?: number] | null;
@@ -61,22 +60,4 @@ t.test('4xx that replace no 2xx are not', async (t) => {
 t.test('the alert lasts until the 2xx are back, however long that takes', async (t) => {
   t.equal(texts({ '/': [bad, bad] }, 10).length, 1);
   t.strictSame(texts({ '/': [bad, good], other: [bad, [0, 5000]] }, 10), []);
-});
-
-t.test("a load balancer doesn't repeat the alert of the service behind it", async (t) => {
-  const rejected = { ...figures(100), statuses: { '2xx': 0, '3xx': 0, '4xx': 100 } };
-  const rows = [
-    { node: 'lb1', service: 'lb', backend: '10.0.0.2:80', figures: rejected },
-    { node: 'web2', service: 'web', backend: null, figures: rejected },
-  ];
-  const facts = {
-    routes: new Map(['lb', 'web'].map((service) => [service, viewOf({ '/': [good, bad] })])),
-    recentOf: (name: string) => rows.filter(({ service }) => service === name),
-    nodes: [nodeNamed('lb1'), nodeNamed('web2')],
-  };
-  const found = clientErrors(facts, { minRequests: 20 }, () => undefined);
-  t.strictSame(
-    [...consequencesIn(found)].map(({ subject }) => subject.name),
-    ['lb'],
-  );
 });

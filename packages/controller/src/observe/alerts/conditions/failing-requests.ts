@@ -71,6 +71,7 @@ function judgeService(
     subject: { kind: 'service', name: service },
     text: `Service ${service}: ${percent(count.errors / count.requests)} of requests${where}`,
     nodes: names,
+    errorShare: count.errors / count.requests,
   });
   const everywhere = [...countBy(traffic, (row) => row.node).keys()].sort();
   const [link] = failingLinks(links, { ...limits, minRequests });

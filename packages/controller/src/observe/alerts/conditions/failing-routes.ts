@@ -68,6 +68,7 @@ export function failingRoutes(
         text: `Service ${service}: ${percent(worst.bad / worst.all)} of requests for ${worst.name} fail`,
         nodes: [...new Set(rows.map(({ node }) => node))].sort(),
         route: worst.name,
+        errorShare: worst.bad / worst.all,
         ...behind([...new Set(rows.flatMap(({ backend }) => backend ?? []))], nodesByAddress(nodes)),
       },
     ];

@@ -3,7 +3,7 @@ import type { AlertMessage, SentAlert } from './receiver.js';
 
 /** Most alerts that a text lists. */
 const listedAlerts = 20;
-const longestLine = 600;
+const longestLine = 1000;
 
 /** The message in one short line. */
 export function messageTitle({ cluster, alerts }: AlertMessage): string {

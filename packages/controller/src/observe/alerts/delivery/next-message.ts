@@ -10,6 +10,8 @@ export interface NotifiedState {
   readonly days?: number;
   /** It was a standing warning then, so it is news if it becomes worse. */
   readonly isStanding?: boolean;
+  /** It was an incident in which no request failed, so it is news if they do. */
+  readonly isHarmless?: boolean;
 }
 
 /** What a receiver was told, by the alerts' identities. */
@@ -59,6 +61,7 @@ export function nextMessage(
     const days = alert.expiry?.days;
     if (before === undefined || before.days !== days) return alert.isDue;
     if (before.isStanding && !isStanding(alert)) return true;
+    if (before.isHarmless && alert.incident?.isHarmful) return true;
     const pauseMs = isStanding(alert) && !repeatsAll ? Math.max(repeatMs, dayMs) : repeatMs;
     const isRepeated = repeatsAll || days === undefined || isCriticalExpiry(alert);
     return alert.isDue && isRepeated && now - before.at >= pauseMs;
@@ -70,8 +73,14 @@ export function nextMessage(
     return before === undefined ? alert.isDue && isSent(alert) : !before.isResolved;
   });
   if (due.length + resolved.length === 0) return undefined;
+  // An alert stays active for a minute after its condition, and then never becomes due.
+  const checkedAt = Math.max(...due.map(({ seenAt }) => seenAt));
   const soon = active.filter(
-    (alert) => !alert.isDue && isUntold(alert) && alert.since + afterMs - now <= togetherMs,
+    (alert) =>
+      !alert.isDue &&
+      isUntold(alert) &&
+      alert.seenAt >= checkedAt &&
+      alert.since + afterMs - now <= togetherMs,
   );
   return { active: [...due, ...(due.length === 0 ? [] : soon)], resolved };
 }
@@ -93,6 +102,7 @@ export function notifiedAfter(
         isResolved: false,
         ...(alert.expiry && { days: alert.expiry.days }),
         ...(isStanding(alert) && { isStanding: true }),
+        ...(alert.incident?.isHarmful === false && { isHarmless: true }),
       },
     ]),
     ...resolved.map((alert) => [idOf(alert), { at: now, isResolved: true }]),

@@ -4,7 +4,7 @@ import type { Notice } from '@shoal/common';
 export interface SentAlert extends Notice {
   /** When it began, ms since the epoch. */
   readonly at: number;
-  /** When it ended; null: it is active. */
+  /** When it was last seen; null: it is active. */
   readonly endedAt: number | null;
 }
 

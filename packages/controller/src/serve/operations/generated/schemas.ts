@@ -424,8 +424,7 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
       actions: { type: 'array', items: { $ref: '#/components/schemas/NoticeAction' } },
       isExplained: {
         type: 'boolean',
-        description:
-          'Only in `status.get`: it repeats one of the `causes`, or reports its effect. Absent: no.',
+        description: 'Only beside `causes`: it repeats one of them, or reports its effect. Absent: no.',
       },
       failure: {
         $ref: '#/components/schemas/QuotedFailure',
@@ -929,8 +928,7 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
       actions: { type: 'array', items: { $ref: '#/components/schemas/NoticeAction' } },
       isExplained: {
         type: 'boolean',
-        description:
-          'Only in `status.get`: it repeats one of the `causes`, or reports its effect. Absent: no.',
+        description: 'Only beside `causes`: it repeats one of them, or reports its effect. Absent: no.',
       },
       failure: {
         $ref: '#/components/schemas/QuotedFailure',
@@ -1444,6 +1442,12 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
         items: { $ref: '#/components/schemas/ServiceCertificate' },
         description:
           "Certificates of its services, the first to expire first. Absent if the agent doesn't report them.",
+      },
+      failing: {
+        type: 'array',
+        items: { type: 'string' },
+        description:
+          'Services that pass their health checks here, but cause a fault. The node is shown as `unhealthy`. Absent: none.',
       },
       status: {
         type: 'string',
@@ -5193,6 +5197,10 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
         description:
           "`failing`: the cause of a fault is here. `affected`: it suffers from a fault elsewhere. `unknown`: nothing checks it, or it doesn't run yet.",
       },
+      isDown: {
+        type: 'boolean',
+        description: 'Only for entries: their clients get no answer, or only errors. Absent: no.',
+      },
       traffic: { $ref: '#/components/schemas/TrafficFigures', description: 'Absent: nothing measures it.' },
       backends: {
         type: 'array',
@@ -5319,10 +5327,31 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
         type: 'integer',
         description: 'On how many nodes it should run. Absent: the spec selects its nodes.',
       },
+      verdict: {
+        type: 'string',
+        enum: [
+          'down',
+          'failing',
+          'affected',
+          'warning',
+          'changing',
+          'stopped',
+          'unknown',
+          'healthy',
+          'empty',
+        ],
+        description:
+          "The state of a service, from its health, its traffic and the services around it. `down`: no node serves it. `failing`: a fault begins here. `affected`: it suffers from a fault elsewhere. `warning`: something else needs attention. `changing`: nodes are drained, or don't run it yet. `stopped`: by an operator, on some or all nodes. `unknown`: no agent confirms that it runs. `empty`: it has no nodes.",
+      },
       members: {
         type: 'object',
         additionalProperties: { type: 'integer' },
         description: 'Number of members by `state`.',
+      },
+      serving: {
+        type: 'object',
+        additionalProperties: { type: 'integer' },
+        description: 'Number of the `serving` members by `health`.',
       },
       hasTraffic: {
         type: 'boolean',
@@ -5340,13 +5369,18 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
         format: 'epoch-ms',
         minimum: 0,
       },
+      causes: {
+        type: 'array',
+        items: { $ref: '#/components/schemas/Notice' },
+        description: 'The causes of the faults that begin here, or that it suffers from. Absent: none.',
+      },
       notices: {
         type: 'array',
         items: { $ref: '#/components/schemas/Notice' },
         description: 'What needs attention.',
       },
     },
-    required: ['name', 'blueprint', 'members', 'hasTraffic', 'traffic', 'notices'],
+    required: ['name', 'blueprint', 'verdict', 'members', 'serving', 'hasTraffic', 'traffic', 'notices'],
     additionalProperties: false,
   },
   Service: {
@@ -5359,10 +5393,31 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
         type: 'integer',
         description: 'On how many nodes it should run. Absent: the spec selects its nodes.',
       },
+      verdict: {
+        type: 'string',
+        enum: [
+          'down',
+          'failing',
+          'affected',
+          'warning',
+          'changing',
+          'stopped',
+          'unknown',
+          'healthy',
+          'empty',
+        ],
+        description:
+          "The state of a service, from its health, its traffic and the services around it. `down`: no node serves it. `failing`: a fault begins here. `affected`: it suffers from a fault elsewhere. `warning`: something else needs attention. `changing`: nodes are drained, or don't run it yet. `stopped`: by an operator, on some or all nodes. `unknown`: no agent confirms that it runs. `empty`: it has no nodes.",
+      },
       members: {
         type: 'object',
         additionalProperties: { type: 'integer' },
         description: 'Number of members by `state`.',
+      },
+      serving: {
+        type: 'object',
+        additionalProperties: { type: 'integer' },
+        description: 'Number of the `serving` members by `health`.',
       },
       hasTraffic: {
         type: 'boolean',
@@ -5379,6 +5434,11 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
           'Only in the first minute of a new leader: traffic figures may cover no more than the time since then.',
         format: 'epoch-ms',
         minimum: 0,
+      },
+      causes: {
+        type: 'array',
+        items: { $ref: '#/components/schemas/Notice' },
+        description: 'The causes of the faults that begin here, or that it suffers from. Absent: none.',
       },
       notices: {
         type: 'array',
@@ -5423,7 +5483,18 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
         description: 'Absent: its blueprint chooses none.',
       },
     },
-    required: ['name', 'blueprint', 'members', 'hasTraffic', 'traffic', 'notices', 'nodes', 'backends'],
+    required: [
+      'name',
+      'blueprint',
+      'verdict',
+      'members',
+      'serving',
+      'hasTraffic',
+      'traffic',
+      'notices',
+      'nodes',
+      'backends',
+    ],
     additionalProperties: false,
   },
   ServiceMember: {
@@ -5438,7 +5509,12 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
         description:
           "`serving`: load balancers use it; `draining`: they don't, because of a change or an operator; `unhealthy`: its health check fails; `offline`: the host is gone; `missing`: it should run there, but doesn't yet, or load balancers don't know about it; `stopped`: by an operator.",
       },
-      reason: { type: 'string', description: "Why it isn't serving; empty if it is." },
+      health: {
+        type: 'string',
+        enum: ['healthy', 'affected', 'failing', 'unknown'],
+        description: 'As on the map. An instance can be `serving`, and still fail its requests.',
+      },
+      reason: { type: 'string', description: "What is wrong, or why it isn't serving; may be empty." },
       since: {
         anyOf: [
           { type: 'integer', description: 'Milliseconds since the epoch.', format: 'epoch-ms', minimum: 0 },
@@ -5460,7 +5536,7 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
       },
       traffic: { $ref: '#/components/schemas/TrafficFigures', description: 'The last minute.' },
     },
-    required: ['node', 'site', 'state', 'reason', 'since', 'traffic'],
+    required: ['node', 'site', 'state', 'health', 'reason', 'since', 'traffic'],
     additionalProperties: false,
   },
   Backend: {
@@ -6768,6 +6844,110 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
       },
     },
     required: ['receiver', 'error'],
+    additionalProperties: false,
+  },
+  Incident: {
+    description:
+      'A fault over time, with its cause and its consequences. Texts have no full stop at their end.',
+    type: 'object',
+    properties: {
+      id: { type: 'string' },
+      severity: { type: 'string', enum: ['info', 'warning', 'critical'] },
+      cause: { type: 'string', description: 'The cause: `Service shop answers with errors on web-2`.' },
+      reason: {
+        type: 'string',
+        description: 'The evidence for it; may be empty. After the end, that of the worst moment.',
+      },
+      service: {
+        anyOf: [{ type: 'string' }, { type: 'null' }],
+        description: 'Where it begins; null: nodes are lost.',
+      },
+      nodes: { type: 'array', items: { type: 'string' } },
+      visitors: {
+        type: 'string',
+        description:
+          "What visitors get, or got at the worst moment. Empty: no harm is known. Absent: that is outside the caller's scope.",
+      },
+      peak: {
+        type: 'string',
+        description:
+          'The most requests that failed at once: `At the peak, 100 % of its requests failed`. Empty: none did.',
+      },
+      startedAt: {
+        type: 'integer',
+        description: 'Milliseconds since the epoch.',
+        format: 'epoch-ms',
+        minimum: 0,
+      },
+      endedAt: {
+        anyOf: [
+          { type: 'integer', description: 'Milliseconds since the epoch.', format: 'epoch-ms', minimum: 0 },
+          { type: 'null' },
+        ],
+        description: 'When it was last seen; null while it lasts.',
+      },
+      isSilenced: { type: 'boolean', description: "It isn't sent to the receivers." },
+      consequences: {
+        type: 'array',
+        items: { type: 'string' },
+        description: 'The alerts that only follow from it, at most ten.',
+      },
+      changes: {
+        type: 'array',
+        items: { $ref: '#/components/schemas/IncidentChange' },
+        description: 'In the ten minutes before, the newest first.',
+      },
+      newLines: {
+        type: 'array',
+        items: { $ref: '#/components/schemas/NewLogLine' },
+        description: 'The most frequent first.',
+      },
+      actions: {
+        type: 'array',
+        items: { $ref: '#/components/schemas/NoticeAction' },
+        description: 'What is likely to help comes first.',
+      },
+    },
+    required: [
+      'id',
+      'severity',
+      'cause',
+      'reason',
+      'service',
+      'nodes',
+      'peak',
+      'startedAt',
+      'endedAt',
+      'isSilenced',
+      'consequences',
+      'changes',
+      'newLines',
+      'actions',
+    ],
+    additionalProperties: false,
+  },
+  IncidentChange: {
+    description: 'Something that was done shortly before an incident.',
+    type: 'object',
+    properties: {
+      at: { type: 'integer', description: 'Milliseconds since the epoch.', format: 'epoch-ms', minimum: 0 },
+      text: { type: 'string', description: 'One sentence without a full stop.' },
+      link: {
+        anyOf: [{ type: 'string' }, { type: 'null' }],
+        description: 'The page of the console with details; null if there is none.',
+      },
+    },
+    required: ['at', 'text', 'link'],
+    additionalProperties: false,
+  },
+  NewLogLine: {
+    description: "A kind of log line that a service didn't write before an incident.",
+    type: 'object',
+    properties: {
+      line: { type: 'string', description: 'The first one.' },
+      count: { type: 'integer', description: 'How many of the compared lines are like it.' },
+    },
+    required: ['line', 'count'],
     additionalProperties: false,
   },
   Silence: {
@@ -12237,6 +12417,22 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
       type: 'object',
       properties: { receivers: { type: 'array', items: { $ref: '#/components/schemas/ReceiverTest' } } },
       required: ['receivers'],
+      additionalProperties: false,
+    },
+  },
+  'alert.list-incidents': {
+    description:
+      'Those that last come first, then the last 100 that have ended, each part with the newest first.',
+    input: {
+      type: 'object',
+      properties: {},
+      additionalProperties: false,
+      description: 'The input of an operation that needs none.',
+    },
+    output: {
+      type: 'object',
+      properties: { incidents: { type: 'array', items: { $ref: '#/components/schemas/Incident' } } },
+      required: ['incidents'],
       additionalProperties: false,
     },
   },
