@@ -93,7 +93,7 @@ const newHosts: UpgradeStep = {
 const moreAlerts: UpgradeStep = {
   name: 'more-alerts',
   services: [],
-  text: 'Receivers of alerts will get every problem and warning that shoal status shows. After the upgrade, set severity: critical on a receiver that wakes people',
+  text: 'Receivers of alerts will get every problem and warning that shoal status shows. After the upgrade, set severity: critical on a receiver that wakes people. An alert about failing requests will name their cause instead of the load balancer, so check how you route alerts',
   stops: false,
 };
 
