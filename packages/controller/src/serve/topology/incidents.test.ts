@@ -22,6 +22,7 @@ async function open(t: Test) {
     silences: [] as SilenceTarget[],
     failing: new Map() as ReadonlyMap<string, readonly string[]>,
     checks: 0,
+    isWriting: false,
   };
   const shared = {
     traffic: cluster.traffic,
@@ -61,6 +62,7 @@ async function open(t: Test) {
       silences: () => world.silences,
       timeline: { add: (event) => world.events.push(event) },
       logger: createLogger({ name: 'test', level: 'silent' }),
+      isMuted: () => world.isWriting,
       intervalMs: 1,
     });
     await started.start();
@@ -71,12 +73,14 @@ async function open(t: Test) {
   /** Lets time pass. In each ten seconds, each instance of the shop gets 50 requests, of which `failing` fail. */
   const pass = async (seconds: number, failing: Record<string, number> | null = {}): Promise<void> => {
     for (let left = seconds; left > 0; left -= 10) {
+      world.isWriting = true;
       cluster.clock.now += 10_000;
       for (const host of failing === null ? [] : [2, 3]) {
         const [backend, errors] = [`10.0.0.${host}:8080`, failing?.[`n${host}`] ?? 0];
         if (errors > 0) await cluster.log('lb', 'n1', errors, { backend, failed: true });
         if (errors < 50) await cluster.log('lb', 'n1', 50 - errors, { backend });
       }
+      world.isWriting = false;
       const before = world.checks;
       await until('some checks', () => world.checks > before + 6, { intervalMs: 2 });
     }
