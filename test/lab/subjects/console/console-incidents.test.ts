@@ -32,7 +32,7 @@ const appSpec = (app: string) => `  ${app}:
       command: [python3, /run/shoal-app/${app}/app.py]
       files: { app.py: ${JSON.stringify(program)} }
       port: ${portOf(app)}
-      ${app === 'media' ? 'writablePaths: [/srv/uploads]' : ''}
+      ${app === 'media' ? 'writablePaths: [/srv/uploads]\n      localBackups: false' : ''}
       environment: { NAME: ${app}, LISTEN: "${portOf(app)}", ${app === 'shop' ? database : ''} }
 `;
 
