@@ -13,6 +13,7 @@ runStory(
   [
     ['an invited person sets a password, once', invite],
     ['they end a session and change their password', account],
+    ['services are chosen, and a stored name with a space stays one name', choice],
     ['an admin changes, resets, disables and removes them', manage],
   ],
   logInFirst,
@@ -27,8 +28,14 @@ async function invite(t: Test, { page, context, cluster }: Story): Promise<void>
   await button(page, 'Invite user').click();
   await page.getByLabel('User name').fill(name);
   await dialog(page).getByLabel('Role').selectOption('operator');
-  await page.getByLabel('Locations').fill('lisbon, porto');
-  await page.getByText('No location is named lisbon or porto').waitFor();
+  await dialog(page).getByLabel('Locations').selectOption('chosen');
+  t.ok(await button(page, 'Create link').isDisabled(), 'an empty choice never means all');
+  await page.getByText('Add a location that doesn’t exist yet').click();
+  for (const site of ['lisbon', 'porto']) {
+    await page.getByLabel('Future location').fill(site);
+    await page.keyboard.press('Enter');
+    await page.getByRole('checkbox', { name: `${site} (doesn’t exist)`, checked: true }).waitFor();
+  }
   await checkLooks(t, page, 'user-invite');
   await submit(page);
   const link = (await page.getByLabel('One-time link').textContent()) ?? '';
@@ -94,6 +101,40 @@ async function account(t: Test, { cluster }: Story): Promise<void> {
   t.equal((await logIn('nine sprats in a tin')).status, 200);
 }
 
+async function choice(t: Test, story: Story): Promise<void> {
+  const { page, cluster } = story;
+  const long = 'maria.fernanda.de.albuquerque.e.vasconcelos@branch.example.com';
+  const spec = 'cluster: harbor\nservices:\n  shop: { blueprint: nginx, nodes: { labels: [none] } }\n';
+  await post(story, '/spec/apply', { spec });
+  await post(story, '/users', { name: long, role: 'viewer', scope: { services: ['shop blog'] } });
+  await page.goto(`${cluster.url}/users`);
+  const row = page.getByRole('row', { name: long });
+  await button(page, `Change role of ${long}`).click();
+  await dialog(page).getByLabel('Role').selectOption('operator');
+  await submit(page);
+  await row.getByRole('cell', { name: 'operator', exact: true }).waitFor();
+  t.match(await row.textContent(), 'service shop blog');
+  const tops = await row
+    .getByRole('button')
+    .evaluateAll((all) => all.map((one) => one.getBoundingClientRect().top));
+  t.equal(new Set(tops).size, 1, 'a long name leaves the buttons side by side');
+  await checkLooks(t, page, 'users-long-name');
+
+  await button(page, `Change role of ${long}`).click();
+  await page.getByRole('checkbox', { name: 'shop blog (doesn’t exist)' }).uncheck();
+  t.ok(await button(page, 'Save').isDisabled());
+  await page.getByRole('checkbox', { name: 'shop', exact: true }).check();
+  await page.getByText('Add a service that doesn’t exist yet').click();
+  await page.getByLabel('Future service').fill('Blog');
+  await page.getByText('A service’s name has lowercase letters').waitFor();
+  t.ok(await button(page, 'Add service').isDisabled());
+  await page.getByLabel('Future service').fill('blog');
+  await button(page, 'Add service').click();
+  await checkLooks(t, page, 'user-scope');
+  await submit(page);
+  await row.getByText('services blog, shop').waitFor();
+}
+
 async function manage(t: Test, story: Story): Promise<void> {
   const { page, cluster } = story;
   const choose = async (user: string, action: RegExp) => {
@@ -119,8 +160,8 @@ async function manage(t: Test, story: Story): Promise<void> {
   await button(page, 'Show the current state').click();
   await userRow(page).getByText('service shop').waitFor();
   await button(page, `Change role of ${name}`).click();
-  await dialog(page).getByLabel('Services').fill('');
-  await page.getByLabel('Locations').fill('');
+  await dialog(page).getByLabel('Services').selectOption('all');
+  await dialog(page).getByLabel('Locations').selectOption('all');
   await submit(page);
   await userRow(page).getByText('whole cluster').waitFor();
   await choose(name, /^Reset password/);

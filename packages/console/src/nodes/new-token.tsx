@@ -3,6 +3,7 @@ import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import { call } from '../data/api/operations.js';
 import { count } from '../data/lib/format.js';
+import { commaList } from '../data/lib/names.js';
 import { useRequest } from '../data/lib/use-request.js';
 import { Checkbox } from '../ui/checkbox.js';
 import { CopyButton } from '../ui/copy-button.js';
@@ -54,7 +55,7 @@ function TokenForm({
     const input = {
       ...(ephemeral ? { ephemeral } : { ttl, uses: Number(uses) }),
       ...(site && { site }),
-      ...(labels && { labels: labels.match(/[^\s,]+/g) ?? [] }),
+      ...(labels && { labels: commaList(labels) }),
     };
     void run(async () => onCreated(await call('token.create', input)));
   };

@@ -28,11 +28,12 @@ const columns = (open: (dialog: OpenDialog) => void): readonly Column<UserView>[
   { heading: 'State', kind: 'status', cell: ({ state }) => <Badge shown={looks[state]} /> },
   { heading: 'Role', cell: ({ role }) => role },
   { heading: 'Scope', cell: ({ scope }) => scopeText(scope) },
-  { heading: 'Login', cell: loginText },
-  { heading: 'Last login', cell: ({ lastLoginAt }) => <Time at={lastLoginAt} /> },
+  { heading: 'Login', class: 'cell-together', cell: loginText },
+  { heading: 'Last login', class: 'cell-together', cell: ({ lastLoginAt }) => <Time at={lastLoginAt} /> },
   {
     heading: 'Actions',
     kind: 'actions',
+    class: 'cell-together',
     cell: (user) => (
       <>
         {user.provider === null && (

@@ -20,6 +20,7 @@ interface FieldProps {
   readonly maxLength?: number;
   readonly min?: number;
   readonly max?: number;
+  readonly onKeyDown?: (event: KeyboardEvent) => void;
   /** Default: `cleanText`, except for a password. */
   readonly clean?: Clean;
   /** Keeps it out of a dialog's stored draft. Default: by its type and label. */

@@ -1,10 +1,13 @@
 import type { ProgramRights, Rights, Role } from '@shoal/common';
-import { listed } from '@shoal/common/words';
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
+import { call } from '../data/api/operations.js';
+import { commaList } from '../data/lib/names.js';
+import { useQuery } from '../data/lib/use-query.js';
 import { cluster } from '../data/state/cluster.js';
 import { useStore } from '../data/state/store.js';
 import { Field } from './field.js';
+import { ScopeChoice } from './scope-choice.js';
 import { SelectField } from './select-field.js';
 
 const meanings: Readonly<Record<Role, string>> = {
@@ -15,33 +18,25 @@ const meanings: Readonly<Record<Role, string>> = {
 
 interface Typed {
   readonly role: Role;
-  readonly sites: string;
-  readonly services: string;
+  /** Undefined: all. */
+  readonly sites: readonly string[] | undefined;
+  readonly services: readonly string[] | undefined;
   readonly blueprints: string;
 }
 
-function namesIn(text: string): string[] {
-  return text.match(/[^\s,]+/g) ?? [];
-}
-
-/** A scope can name what doesn't exist yet, so this is no error. */
-function unknownText(text: string, known: readonly string[], what: string): string | undefined {
-  const unknown = namesIn(text).filter((name) => !known.includes(name));
-  if (unknown.length === 0) return undefined;
-  const others = known.length === 0 ? '' : ` The cluster has ${listed([...new Set(known)].sort(), 8)}.`;
-  return `No ${what} is named ${unknown.join(' or ')}, so that gives no rights for now.${others}`;
-}
-
-function rightsOf({ role, blueprints, ...lists }: Typed): ProgramRights {
-  const given = Object.entries(lists)
-    .map(([key, text]) => [key, namesIn(text)] as const)
-    .filter(([, names]) => names.length > 0);
-  const granted = role === 'operator' ? namesIn(blueprints) : [];
+function rightsOf({ role, sites, services, blueprints }: Typed): ProgramRights {
+  const granted = role === 'operator' ? commaList(blueprints) : [];
+  const scope = { ...(sites && { sites }), ...(services && { services }) };
   return {
     role,
-    ...(role !== 'admin' && given.length > 0 && { scope: Object.fromEntries(given) }),
+    ...(role !== 'admin' && (sites ?? services) && { scope }),
     ...(granted.length > 0 && { blueprints: granted }),
   };
+}
+
+/** Whether rights can be sent: a choice of locations or services needs at least one. */
+export function isChosen({ scope }: Rights): boolean {
+  return scope?.sites?.length !== 0 && scope?.services?.length !== 0;
 }
 
 interface RightsFieldProps {
@@ -60,13 +55,12 @@ export function RightsField({
 }: RightsFieldProps): JSX.Element {
   const [typed, setTyped] = useState<Typed>({
     role,
-    sites: scope?.sites?.join(', ') ?? '',
-    services: scope?.services?.join(', ') ?? '',
+    sites: scope?.sites,
+    services: scope?.services,
     blueprints: '',
   });
   const nodes = [...useStore(cluster, (state) => state.nodes).values()];
-  const knownSites = nodes.map(({ site }) => site);
-  const knownServices = nodes.flatMap(({ services }) => services.map(({ service }) => service));
+  const { data } = useQuery((signal) => call('service.list', {}, signal), []);
   const change = (part: Partial<Typed>) => {
     setTyped({ ...typed, ...part });
     onChange(rightsOf({ ...typed, ...part }));
@@ -82,23 +76,17 @@ export function RightsField({
       />
       {typed.role !== 'admin' && (
         <>
-          <Field
-            label="Locations"
+          <ScopeChoice
+            kind="location"
+            known={nodes.map(({ site }) => site)}
             value={typed.sites}
-            onInput={(sites) => change({ sites })}
-            hint={
-              unknownText(typed.sites, knownSites, 'location') ??
-              'Separate names with commas. Leave empty for all locations.'
-            }
+            onChange={(sites) => change({ sites })}
           />
-          <Field
-            label="Services"
+          <ScopeChoice
+            kind="service"
+            known={data?.services.map(({ name }) => name)}
             value={typed.services}
-            onInput={(services) => change({ services })}
-            hint={
-              unknownText(typed.services, knownServices, 'running service') ??
-              'Separate names with commas. Leave empty for all services.'
-            }
+            onChange={(services) => change({ services })}
           />
         </>
       )}

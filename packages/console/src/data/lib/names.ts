@@ -10,6 +10,11 @@ export function uniqueNames(names: Iterable<string>): readonly string[] {
   return [...new Set(names)].sort(compareNames);
 }
 
+/** The items of a text with commas. A space doesn't separate, so a mistyped name never becomes two. */
+export function commaList(text: string): string[] {
+  return text.split(',').flatMap((item) => item.trim() || []);
+}
+
 /** Characters that would be invisible, or change the order of the characters around them. */
 const invisible = /[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]/gu;
 

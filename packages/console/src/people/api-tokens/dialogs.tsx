@@ -7,7 +7,7 @@ import { Dialog, DoneButton } from '../../ui/dialog.js';
 import { Field } from '../../ui/field.js';
 import { FormDialog } from '../../ui/form-dialog.js';
 import { RemovalDialog } from '../../ui/removal-dialog.js';
-import { RightsField } from '../../ui/rights-field.js';
+import { isChosen, RightsField } from '../../ui/rights-field.js';
 import { Scrollable } from '../../ui/scrollable.js';
 import { SelectField } from '../../ui/select-field.js';
 import { Time } from '../../ui/text.js';
@@ -37,7 +37,13 @@ export function CreateApiToken({ onClose }: Pick<TokenDialogProps, 'onClose'>): 
   const [ttl, setTtl] = useState('90d');
   const issue = () => call('api-token.create', { name, ttl, ...rights });
   return (
-    <IssueDialog title="Create an API token" action="Create" issue={issue} onClose={onClose}>
+    <IssueDialog
+      title="Create an API token"
+      action="Create"
+      disabled={!isChosen(rights)}
+      issue={issue}
+      onClose={onClose}
+    >
       <Field
         label="Name"
         value={name}
@@ -94,16 +100,17 @@ export function RevokeApiToken({ name, onClose }: TokenDialogProps): JSX.Element
 interface IssueDialogProps {
   readonly title: string;
   readonly action: string;
+  readonly disabled?: boolean;
   readonly issue: () => Promise<NewApiTokenView>;
   readonly onClose: () => void;
   readonly children: ComponentChildren;
 }
 
-function IssueDialog({ title, action, issue, onClose, children }: IssueDialogProps): JSX.Element {
+function IssueDialog({ issue, onClose, children, ...form }: IssueDialogProps): JSX.Element {
   const [issued, setIssued] = useState<NewApiTokenView>();
   if (issued !== undefined) return <ShownOnce issued={issued} onClose={onClose} />;
   return (
-    <FormDialog title={title} action={action} submit={() => issue().then(setIssued)} onClose={onClose}>
+    <FormDialog {...form} submit={() => issue().then(setIssued)} onClose={onClose}>
       {children}
     </FormDialog>
   );

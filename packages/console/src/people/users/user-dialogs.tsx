@@ -6,7 +6,7 @@ import { CopyButton } from '../../ui/copy-button.js';
 import { Dialog, DoneButton } from '../../ui/dialog.js';
 import { Field } from '../../ui/field.js';
 import { FormDialog } from '../../ui/form-dialog.js';
-import { RightsField } from '../../ui/rights-field.js';
+import { isChosen, RightsField } from '../../ui/rights-field.js';
 import { Scrollable } from '../../ui/scrollable.js';
 import { Time } from '../../ui/text.js';
 
@@ -18,7 +18,13 @@ export function InviteUser({ onClose }: { onClose: () => void }): JSX.Element {
   if (link !== undefined) return <LinkDialog link={link} onClose={onClose} />;
   const submit = async () => setLink(await call('user.add', { name, ...rights }));
   return (
-    <FormDialog title="Invite a user" action="Create link" submit={submit} onClose={onClose}>
+    <FormDialog
+      title="Invite a user"
+      action="Create link"
+      disabled={!isChosen(rights)}
+      submit={submit}
+      onClose={onClose}
+    >
       <Field
         label="User name"
         autocomplete="off"
@@ -39,7 +45,13 @@ export function ChangeRole({ user, onClose }: { user: UserView; onClose: () => v
   const [rights, setRights] = useState(basedOn);
   const submit = () => call('user.set-role', { name, ...rights, replaceScope: true, basedOn }).then(onClose);
   return (
-    <FormDialog title={`Change the role of ${name}`} action="Save" submit={submit} onClose={onClose}>
+    <FormDialog
+      title={`Change the role of ${name}`}
+      action="Save"
+      disabled={!isChosen(rights)}
+      submit={submit}
+      onClose={onClose}
+    >
       <RightsField value={rights} onChange={setRights} />
     </FormDialog>
   );
