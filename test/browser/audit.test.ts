@@ -8,6 +8,7 @@ runStory(
   'the audit log in the console',
   [
     ['entries are listed, filtered and shown in detail', entries],
+    ['scopes are shown, and the calls of a revoked token are listed under its name', rights],
     ['pages are turned, and all of them are downloaded', pages],
     ['the chain is verified, and damage is shown', chain],
   ],
@@ -22,8 +23,7 @@ async function entries(t: Test, story: Story): Promise<void> {
   await section(page, 'Settings').click();
   await section(page, 'Audit log').click();
   await page.getByRole('row', { name: /^secret.set ok .* admin 127\..* name: key/ }).waitFor();
-  await button(page, 'Verify now').click();
-  await button(page, 'Copy head').waitFor();
+  await page.getByText(/^[1-9]\d* entries checked/).waitFor();
   await checkLooks(t, page, 'audit');
   await page.getByLabel('Operation').fill('token');
   await page.keyboard.press('Enter');
@@ -36,6 +36,26 @@ async function entries(t: Test, story: Story): Promise<void> {
   await button(page, 'Close').click();
   await page.getByLabel('Until').fill('2020-01-01T00:00');
   await page.getByText('No matching entries.').waitFor();
+}
+
+async function rights(t: Test, story: Story): Promise<void> {
+  const { page, cluster } = story;
+  const name = 'deploys-the-shop-and-the-blog-from-the-build-farm';
+  const scope = { sites: ['berlin'], services: ['blog', 'shop'] };
+  const { token } = await post<{ token: string }>(story, '/api-tokens', { name, role: 'operator', scope });
+  await post(story, `/api-tokens/${name}/revoke`, {});
+  await fetch(`${cluster.url}/api/v1/whoami`, { headers: { authorization: `Bearer ${token}` } });
+  await page.goto(`${cluster.url}/audit`);
+  const created = page.getByRole('row', { name: /^api-token.create/ });
+  await created.getByText('role: operator, scope: location berlin; services blog, shop').waitFor();
+  const lines = await created
+    .getByText('admin', { exact: true })
+    .evaluate((one) => one.getClientRects().length);
+  t.equal(lines, 1, 'a short name stays on one line');
+  await button(page, 'Copy head').waitFor();
+  await checkLooks(t, page, 'audit-rights');
+  await page.goto(`${cluster.url}/audit?user=token:${name}`);
+  await page.getByRole('row', { name: /^authenticate refused .* \(unverified\)/ }).waitFor();
 }
 
 async function pages(t: Test, story: Story): Promise<void> {

@@ -20,6 +20,7 @@ export {
 } from '../model/secrets/secret-variable.js';
 export { rolloutSettings } from '../model/spec/rollout-settings.js';
 export * from './alike-nodes.js';
+export * from './audit-words.js';
 export * from './backup-words.js';
 export * from './capitalized.js';
 export * from './cause-words.js';

@@ -15,15 +15,15 @@ import { QueryResult } from '../ui/query-result.js';
 export function AuditPage(_: PageProps): JSX.Element {
   const filter = useAuditFilter();
   const status = useQuery((signal) => call('audit.status', {}, signal), []);
-  const verifying = useRequest();
+  // The hourly check hasn't seen the entries since then, so the page makes its own.
+  const verifying = useQuery((signal) => call('audit.verify', {}, signal).then(status.reload), []);
   const downloading = useRequest();
-  const verify = () => verifying.run(() => call('audit.verify', {}).then(status.reload));
   const download = () => downloading.run(() => downloadAudit(filter));
   const error = verifying.error ?? downloading.error;
   const actions = status.data && (
     <>
-      <button type="button" class="button" disabled={verifying.busy} onClick={() => void verify()}>
-        {verifying.busy ? 'Verifying…' : 'Verify now'}
+      <button type="button" class="button" disabled={verifying.loading} onClick={verifying.reload}>
+        {verifying.loading ? 'Verifying…' : 'Verify now'}
       </button>
       <button type="button" class="button" disabled={downloading.busy} onClick={() => void download()}>
         {downloading.busy ? 'Downloading…' : 'Download'}
@@ -36,7 +36,9 @@ export function AuditPage(_: PageProps): JSX.Element {
       <QueryResult query={status} what="the audit log">
         {(data) => (
           <>
-            <ChainState status={data} />
+            {verifying.error === undefined && (
+              <ChainState status={data} isChecking={verifying.loading || status.loading} />
+            )}
             <AuditFilters />
             <AuditEntries key={JSON.stringify([filter, data.sequence])} filter={filter} />
           </>

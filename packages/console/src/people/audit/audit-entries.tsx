@@ -1,5 +1,5 @@
 import type { AuditEntry, AuditResult } from '@shoal/common';
-import { escapeInvisible } from '@shoal/common/words';
+import { claimedName, escapeInvisible, inputSummary } from '@shoal/common/words';
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import { call } from '../../data/api/operations.js';
@@ -25,23 +25,28 @@ function resultLook({ result, count }: AuditEntry): Look {
   return count === undefined ? shown : { ...shown, word: `${shown.word} ${count}×` };
 }
 
-function inputSummary({ input }: AuditEntry): string {
-  const fields = Object.entries(input ?? {}).filter(([, value]) => value !== '' && typeof value !== 'object');
-  const text = escapeInvisible(fields.map(([name, value]) => `${name}: ${value}`).join(', '));
-  return text.length > 50 ? `${text.slice(0, 49)}…` : text || '–';
+function User({ entry }: { entry: AuditEntry }): JSX.Element {
+  const claimed = claimedName(entry);
+  const name = claimed ?? entry.actor;
+  if (name === '') return <span class="muted">unknown</span>;
+  return (
+    <span>
+      {escapeInvisible(name)} {claimed !== undefined && <span class="muted">(unverified)</span>}
+    </span>
+  );
 }
 
 const columns: readonly Column<AuditEntry>[] = [
-  { heading: 'Operation', kind: 'name', cell: ({ operation }) => <code>{escapeInvisible(operation)}</code> },
+  {
+    heading: 'Operation',
+    kind: 'name',
+    cell: ({ operation }) => <code class="cell-together">{escapeInvisible(operation)}</code>,
+  },
   { heading: 'Result', kind: 'status', cell: (entry) => <Badge shown={resultLook(entry)} /> },
   { heading: 'Time', cell: ({ at }) => absoluteTime(at) },
-  {
-    heading: 'User',
-    class: 'audit-text',
-    cell: ({ actor }) => (actor === '' ? <span class="muted">unknown</span> : escapeInvisible(actor)),
-  },
+  { heading: 'User', class: 'audit-text audit-user', cell: (entry) => <User entry={entry} /> },
   { heading: 'From', cell: ({ address, door }) => address ?? door },
-  { heading: 'Input', class: 'audit-text', cell: inputSummary },
+  { heading: 'Input', class: 'audit-text', cell: (entry) => escapeInvisible(inputSummary(entry)) || '–' },
 ];
 
 /** The matching entries, page by page. */

@@ -4,9 +4,11 @@ import { CopyButton } from '../../ui/copy-button.js';
 import { Notice } from '../../ui/notice.js';
 import { Time } from '../../ui/text.js';
 
-/** The result of the chain's last check, and the state of syslog. */
-export function ChainState({ status: { check, syslog } }: { status: AuditStatus }): JSX.Element {
-  if (check === null) return <Notice tone="busy" title="The first check of the audit log is in progress." />;
+/** The result of the chain's last check, and the state of syslog. Only a current check shows that it is intact. */
+export function ChainState(props: { status: AuditStatus; isChecking: boolean }): JSX.Element {
+  const { check, syslog } = props.status;
+  if (check === null || (props.isChecking && check.problems.length === 0))
+    return <Notice tone="busy" title="Checking the audit log…" />;
   const { problems, accepted, entries, head, at } = check;
   if (problems.length > 0) {
     return (

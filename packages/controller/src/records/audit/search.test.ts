@@ -17,6 +17,14 @@ t.test('filters find their entries, also after the clock was set back', async (t
   t.same(await problems(), []);
 });
 
+t.test("a revoked token's calls are found by its name, but changes to it aren't", async (t) => {
+  const { log } = await openLog();
+  const input = { name: 'token:ci' };
+  await log.record(change(1, { input }));
+  await log.record({ ...refusal(2), actor: { name: '', door: 'grpc' }, operation: 'authenticate', input });
+  t.match((await log.search({ user: 'token:ci' })).entries, { length: 1, 0: { at: 2, actor: /^$/ } });
+});
+
 t.test('pages show a start only if it has no outcome', async (t) => {
   const { log, problems } = await openLog();
   await log.record(change(1, { outcome: 'started' }));

@@ -1,5 +1,5 @@
 import { setTimeout as delay } from 'node:timers/promises';
-import type { AuditEntry, OperationInput, OperationOutput } from '@shoal/common';
+import { type AuditEntry, claimedName, type OperationInput, type OperationOutput } from '@shoal/common';
 import type { Store } from '../../base/store/store.js';
 import { auditPages, auditPrefix, decodeEntry, keyOf, sequenceOf, viewOf } from './entries.js';
 
@@ -24,7 +24,7 @@ function matcher({
     entry.at <= until &&
     (result === undefined || entry.result === result) &&
     (operation === undefined || `${entry.operation}.`.startsWith(`${operation}.`)) &&
-    (name === undefined || folded(entry.actor) === name);
+    (name === undefined || folded(claimedName(entry) ?? entry.actor) === name);
 }
 
 /** A page of matching entries, the last written first. A `started` entry is left out once it has an outcome. */
