@@ -17,8 +17,7 @@
 #gossip:
 #  listen: 0.0.0.0:9896
 
-# Daily backups go to backups/ in the data directory. For another folder, create it first:
-# install -d -o shoal -g shoal -m 700 /var/backups/shoal
+# Daily backups go to backups/ in the data directory. For another folder:
 #backup:
 #  folder: /var/backups/shoal
 #  every: 24h

@@ -1,5 +1,5 @@
 import { once } from 'node:events';
-import { readFile } from 'node:fs/promises';
+import { readFile, rm, writeFile } from 'node:fs/promises';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import type { SettingsView } from '@shoal/common';
@@ -17,7 +17,8 @@ runStory(
   [
     ['a receiver is added, tested, changed and removed', receivers],
     ['alerts are silenced, and that is ended', silences],
-    ['backups are scheduled, and their key is saved', backups],
+    ['a download counts as a backup, and warns until the key is saved', download],
+    ['backups are scheduled, and a failure is shown until one succeeds', backups],
     ['a schedule that was changed elsewhere is shown, and not overwritten', outdatedSchedule],
     ['single sign-on is set up, and keeps what the form lacks', singleSignOn],
     ['a signing key is rotated and scheduled, and old public keys are exported', signingKeys],
@@ -107,8 +108,40 @@ async function silences(t: Test, { page }: Story): Promise<void> {
   await page.getByText(markup).waitFor({ state: 'detached' });
 }
 
-async function backups(t: Test, { page }: Story): Promise<void> {
+async function download(t: Test, { page }: Story): Promise<void> {
   await open(page, 'Backups');
+  const controller = region(page, 'Controller');
+  await controller.getByText('none yet').waitFor();
+  const badge = table(page, 'All data').locator('.tone-bad', { hasText: 'no backup' });
+  t.equal(await badge.locator('svg').count(), 1, 'a missing backup has a color and an icon');
+  t.match(await downloaded(page, () => button(page, 'Download a backup').click()), /^age-encryption.org/);
+  await controller.getByText('none yet').waitFor({ state: 'detached' });
+  const warning = controller.getByText('The backup key was never exported');
+  await warning.waitFor();
+  await checkLooks(t, page, 'backups-key');
+  await button(page, /^Save the key/).click();
+  t.match(await downloaded(page, () => submit(page, 'Save the key')), /^AGE-SECRET-KEY-/);
+  await warning.waitFor({ state: 'detached' });
+}
+
+async function failedBackup(t: Test, story: Story): Promise<void> {
+  const { page, context, cluster } = story;
+  const listed = await context.request.get(`${cluster.url}/api/v1/backups`);
+  const { destination } = (await listed.json()) as { destination: string };
+  await rm(destination, { recursive: true });
+  await writeFile(destination, '');
+  await button(page, 'Back up now').click();
+  const controller = region(page, 'Controller');
+  await controller.getByRole('alert').waitFor();
+  await controller.getByText('The last backup failed').waitFor();
+  await checkLooks(t, page, 'backups-failed');
+  await rm(destination);
+  await post(story, '/backups', {});
+  await until('the errors to disappear', async () => !/can.t be used/.test(await controller.innerText()));
+}
+
+async function backups(t: Test, story: Story): Promise<void> {
+  const { page } = story;
   t.match(
     await region(page, 'Schedule').textContent(),
     /data directory.*24h.*lost with the controller’s disk/,
@@ -120,9 +153,7 @@ async function backups(t: Test, { page }: Story): Promise<void> {
   await table(page, 'Backups').waitFor();
   t.match(await region(page, 'Schedule').textContent(), /6h.*5\s*fixed in controller.yaml/);
   await checkLooks(t, page, 'backups');
-  await button(page, /^Save the key/).click();
-  t.match(await downloaded(page, () => submit(page, 'Save the key')), /^AGE-SECRET-KEY-/);
-  t.match(await downloaded(page, () => button(page, 'Download a backup').click()), /^age-encryption.org/);
+  await failedBackup(t, story);
   const { url, paths } = await startServer(t);
   await button(page, 'Change the schedule').click();
   await page.getByLabel('Destination').selectOption('An S3 bucket');

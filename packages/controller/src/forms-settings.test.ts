@@ -91,6 +91,17 @@ t.test("settings have the checks of controller.yaml, and can't name paths of the
   t.has(await get(controller, 'backup'), { version: 0 });
 });
 
+t.test("a folder that can't be written is refused, unless backups are off", async (t) => {
+  const directory = fixture(t);
+  const controller = await start(t, directory);
+  writeFileSync(join(directory, 'data', 'backups'), '');
+  t.match(await set(controller, 'backup', { folder: 'backups' }).catch((error: unknown) => error), {
+    reason: 'backup-folder-unusable',
+    problems: [{ path: '/backup/folder' }],
+  });
+  t.has(await set(controller, 'backup', { folder: 'backups', every: 'never' }), { version: 1 });
+});
+
 t.test('a value in controller.yaml wins, even if it is the default', async (t) => {
   const directory = fixture(t);
   const first = await start(t, directory);

@@ -1,3 +1,4 @@
+import type { Notice } from '@shoal/common';
 import type { JSX } from 'preact';
 import { cluster } from '../data/state/cluster.js';
 import { may } from '../data/state/roles.js';
@@ -8,13 +9,18 @@ import { BackupFiles } from '../nodes/backups/backup-files.js';
 import { DataList } from '../nodes/backups/data-list.js';
 import { SchedulePanel } from '../nodes/backups/schedule-panel.js';
 import { FactList } from '../ui/fact-list.js';
+import { NoticeList } from '../ui/notice-list.js';
 import { Page, Section } from '../ui/page.js';
 import { StoredSettings } from '../ui/settings/stored-settings.js';
 import { Time } from '../ui/text.js';
 
+const isAboutBackups = ({ code, subject }: Notice) =>
+  subject.kind === 'controller' && code.startsWith('backup');
+
 /** The controller's backups, and how current those of services are. */
 export function BackupsPage({ user }: PageProps): JSX.Element {
   const backup = useStore(cluster, (state) => state.status?.backup);
+  const notices = useStore(cluster, (state) => state.status?.notices) ?? [];
   const isAdmin = may(user.role, 'admin');
   return (
     <Page title="Backups">
@@ -24,6 +30,7 @@ export function BackupsPage({ user }: PageProps): JSX.Element {
       </p>
       {backup !== undefined && (
         <Section title="Controller" class="maintenance">
+          <NoticeList notices={notices.filter(isAboutBackups)} />
           <FactList
             facts={[
               ['Last good backup', <Time key="last" at={backup.lastGoodAt} none="none yet" />],
@@ -38,7 +45,7 @@ export function BackupsPage({ user }: PageProps): JSX.Element {
               ['Stored in', backup.destination ?? '–'],
             ]}
           />
-          {isAdmin && <BackupActions hasDestination={backup.destination !== null} />}
+          {isAdmin && <BackupActions backup={backup} />}
         </Section>
       )}
       {isAdmin && <StoredSettings name="backup">{(props) => <SchedulePanel {...props} />}</StoredSettings>}

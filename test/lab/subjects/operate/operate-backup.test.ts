@@ -24,9 +24,15 @@ const statusShows = (what: string, holds: (status: StatusView) => boolean) =>
   lab.waitFor(() => cluster.ask<StatusView>('status').then(holds, () => false), { what, timeoutMs: 180_000 });
 const nodeIsBack = () => statusShows('the node to be back', ({ nodes }) => nodes['ok'] === 1);
 
+t.test('a new controller can write to the folder that the console offers', async (t) => {
+  t.match((await run(`stat -c '%U %a' /var/backups/shoal`)).stdout, 'shoal 700');
+  const mounts = await run('cat "/proc/$(systemctl show -P MainPID shoal-controller)/mountinfo"');
+  t.match(mounts.stdout, ' /var/backups/shoal rw');
+});
+
 t.test('the schedule reports a missing folder, and works once it exists', async (t) => {
   await run(
-    `cat >> /etc/shoal/controller.yaml <<'END'\n${schedule('folder:')}END\nsystemctl restart shoal-controller`,
+    `rm -r /var/backups/shoal\ncat >> /etc/shoal/controller.yaml <<'END'\n${schedule('folder:')}END\nsystemctl restart shoal-controller`,
   );
   await statusShows('the failure', ({ notices }) => notices.some(({ code }) => code === 'backup-failed'));
   t.comment((await run('shoal status')).stdout);

@@ -5,6 +5,7 @@ import { feature } from '../../records/feature/feature.js';
 import type { Rows } from '../../records/feature/rows.js';
 import type { FollowSettings } from '../../records/settings/feature.js';
 import { type BackupDeps, Backups } from './backups.js';
+import { checkFolder } from './folder-destination.js';
 import { followOffSite, type OffSiteDeps } from './off-site.js';
 import { backupSection, resolveFolder } from './settings.js';
 import { backupsKey } from './write-data.js';
@@ -77,6 +78,9 @@ export const backups = feature({
       section: backupSection,
       together: ['folder', 's3'],
       resolve: (values) => resolveFolder(values, deps.config.dataDir),
+      async check({ backup: { folder, everyMs } }) {
+        if (folder !== undefined && Number.isFinite(everyMs)) await checkFolder(folder);
+      },
       apply: ({ backup }): Promise<void> => backups.configure(backup),
     });
     const backups = new Backups({

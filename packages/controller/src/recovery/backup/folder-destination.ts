@@ -1,6 +1,7 @@
-import { mkdir, rm, stat, statfs } from 'node:fs/promises';
+import { access, constants, mkdir, rm, stat, statfs } from 'node:fs/promises';
 import { join } from 'node:path';
 import { listIfExists, messageOf, ShoalError, writeFileAtomic } from '@shoal/common';
+import { settingError } from '../../base/config/setting-error.js';
 import type { Destination } from './destination.js';
 import { openToRead, whileSpare } from './disk.js';
 import { parseBackupName } from './names.js';
@@ -9,6 +10,19 @@ import { parseBackupName } from './names.js';
 const networkTypes = [
   0x6969, 0xff534d42, 0xfe534d42, 0xc36400, 0x65735546, 0x1021997, 0xbd00bd0, 0x1161970, 0x7461636f,
 ];
+
+const hint = `It must exist and belong to the controller's user. Under systemd, it must be listed in ReadWritePaths= (systemctl edit shoal-controller). Then restart the controller.`;
+
+/** Creates the folder if it can. @throws ShoalError `backup-folder-unusable` unless the controller can write to it */
+export async function checkFolder(folder: string): Promise<void> {
+  try {
+    await mkdir(folder, { recursive: true, mode: 0o700 });
+    await access(folder, constants.W_OK);
+  } catch {
+    const text = `the controller can't write to ${folder}`;
+    throw settingError('backup-folder-unusable', 'backup.folder', text, { hint });
+  }
+}
 
 /** Removes what a crash left of this cluster's unfinished backups. */
 async function removeUnfinished(folder: string, name: string): Promise<void> {
@@ -27,7 +41,7 @@ export function folderDestination(folder: string): Destination {
         'backup-folder-unusable',
         `The folder ${folder} can't be used: ${messageOf(cause)}`,
         {
-          hint: `It must exist and belong to the controller's user. Under systemd, it must be listed in ReadWritePaths= (systemctl edit shoal-controller). Then restart the controller.`,
+          hint,
           cause,
         },
       );
