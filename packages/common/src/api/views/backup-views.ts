@@ -33,7 +33,8 @@ export interface BackupView extends BackupContentView, BackupFileView {
 export interface DataBackupView {
   readonly service: string;
   /**
-   * `database`: data that its nodes share; `directories`: those of an application; `volumes`: those of a container.
+   * `database`: data that its nodes share; `directories`: shared folders, or those of an application; `volumes`:
+   * those of a container.
    */
   readonly data?: 'database' | 'directories' | 'volumes';
   /**

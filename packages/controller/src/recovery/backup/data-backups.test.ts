@@ -103,3 +103,9 @@ t.test('data is good once a current backup has left its host', async (t) => {
   t.same(judge('app', [{ ...copied(1), off_site_is_failing: 1 }], { offSite }), ['failing', 1]);
   t.same(judge('app', [copied(9)], { offSite: { ...offSite, restore: 'newest' } }), ['paused', 9]);
 });
+
+t.test("shared folders aren't called a database", async (t) => {
+  const content = contentOf({ share: { blueprint: 'files', nodes: 'all' } });
+  const node = { name: 'a', site: 'default', services: [{ service: 'share' }] };
+  t.has(dataBackups(content, [node], [], now), [{ data: 'directories' }]);
+});

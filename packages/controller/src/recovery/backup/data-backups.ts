@@ -70,10 +70,10 @@ export function dataBackups(
     const { backupEvery } = params;
     if (kindOf(blueprint) === 'sql-database' && !makesDatabaseBackups(blueprint, params))
       return [{ service, data: 'database', state: 'none', lastAt: null, leftHostAt: null }];
-    if (typeof backupEvery === 'string' && isDuration(backupEvery))
-      return [
-        { service, data: 'database', ...judgeShared(params, parseDuration(backupEvery), reports, now) },
-      ];
+    if (typeof backupEvery === 'string' && isDuration(backupEvery)) {
+      const data = kindOf(blueprint) === 'shared-folders' ? 'directories' : 'database';
+      return [{ service, data, ...judgeShared(params, parseDuration(backupEvery), reports, now) }];
+    }
     if (kindOf(blueprint) === 'application')
       return [{ service, data: 'directories', ...judgeOwn(params, reports, now) }];
     const isCache = params['localData'] === 'cache' && offSiteEvery(params) === undefined;
