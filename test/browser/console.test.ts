@@ -39,9 +39,14 @@ async function firstRun(t: Test, { page, cluster }: Story): Promise<void> {
   t.notMatch(page.url(), 'token=', 'the address has no token');
   await page.getByLabel('Password', { exact: true }).fill('short');
   await page.getByText('7 more characters').waitFor();
+  await page.getByLabel('Password', { exact: true }).fill('Shoal-2027-xkq');
+  await page.getByText('too similar to the product name').waitFor();
+  t.equal(await page.getByText('Strength:').count(), 0, 'a refused password has no strength');
+  await checkLooks(t, page, 'first-run-refused');
   await page.getByLabel('Password', { exact: true }).fill(password);
   await page.getByLabel('Repeat password').fill('something else');
   await page.getByText('The passwords don’t match').waitFor();
+  await page.getByText('Strength: strong').waitFor();
   await checkLooks(t, page, 'first-run');
   await page.getByLabel('Repeat password').fill(password);
   await page.getByRole('button', { name: 'Create administrator' }).click();
@@ -57,6 +62,19 @@ async function firstRun(t: Test, { page, cluster }: Story): Promise<void> {
     }),
   });
   t.equal(again.status, 412, 'the link works once');
+  const used = await page.context().newPage();
+  await used.goto(cluster.firstRunUrl);
+  await used.getByText('The first-run link was already used').waitFor();
+  t.equal(await used.getByLabel('Password').count(), 0, 'a used link asks for no password');
+  await used.close();
+  for (const token of ['', 'made-up']) {
+    const checked = await fetch(`${cluster.url}/api/v1/password/check`, {
+      method: 'POST',
+      headers: { 'content-type': 'application/json', 'x-shoal-csrf': '1' },
+      body: JSON.stringify({ token, name: 'eve', password }),
+    });
+    t.notOk(checked.ok, 'a password is only checked with a session or a link');
+  }
 }
 
 async function joinNodes(t: Test, { page, cluster }: Story): Promise<void> {

@@ -49,6 +49,8 @@ async function invite(t: Test, { page, context, cluster }: Story): Promise<void>
   await guest.goto(link.slice(0, -1));
   await guest.getByText('or is incomplete').waitFor();
   await guest.goto(link);
+  await guest.getByLabel('Password', { exact: true }).fill('Password1234');
+  await guest.getByText('The password is too common').waitFor();
   await guest.getByLabel('Password', { exact: true }).fill(password);
   await guest.getByLabel('Repeat password').fill(password);
   await checkLooks(t, guest, 'invitation');
@@ -95,6 +97,7 @@ async function account(t: Test, { cluster }: Story): Promise<void> {
   await guest.getByLabel('Current password').fill(password);
   for (const label of ['New password', 'Repeat password'])
     await guest.getByLabel(label).fill('nine sprats in a tin');
+  await guest.getByText('Strength:').waitFor();
   await checkLooks(t, guest, 'account-password');
   await submit(guest);
   await guest.getByText('Your password was changed').waitFor();

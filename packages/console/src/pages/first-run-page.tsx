@@ -1,6 +1,7 @@
 import type { JSX } from 'preact';
 import { useEffect, useState } from 'preact/hooks';
-import { firstRun } from '../data/api/session.js';
+import { checkFirstRun, firstRun } from '../data/api/session.js';
+import { useQuery } from '../data/lib/use-query.js';
 import { useRequest } from '../data/lib/use-request.js';
 import { location, navigate } from '../data/state/router.js';
 import { refreshSession } from '../data/state/session.js';
@@ -8,6 +9,7 @@ import { useNewPassword } from '../people/users/new-password.js';
 import { Field } from '../ui/field.js';
 import { GuideLink } from '../ui/guide-link.js';
 import { Mark } from '../ui/icon.js';
+import { Link } from '../ui/link.js';
 import { ErrorNotice, Notice } from '../ui/notice.js';
 
 /** Moves the token from the address to the tab's state, which a reload keeps but the history doesn't show. */
@@ -36,16 +38,26 @@ export function FirstRunPage(): JSX.Element {
           </p>
         </Notice>
       ) : (
-        <AdminForm token={token} />
+        <CheckedLink token={token} />
       )}
       <GuideLink to="guides/people.md">Guide</GuideLink>
     </main>
   );
 }
 
+function CheckedLink({ token }: { token: string }): JSX.Element | null {
+  const { data, error } = useQuery((signal) => checkFirstRun(token, signal), []);
+  if (error === undefined) return data === undefined ? null : <AdminForm token={token} />;
+  return (
+    <ErrorNotice error={error}>
+      <Link to="/">Log in</Link>
+    </ErrorNotice>
+  );
+}
+
 function AdminForm({ token }: { token: string }): JSX.Element {
   const [name, setName] = useState('admin');
-  const { password, isReady, fields } = useNewPassword(name, 'Password');
+  const { password, isReady, fields } = useNewPassword(name, 'Password', token);
   const { busy, error, run } = useRequest();
   const submit = async (event: Event) => {
     event.preventDefault();

@@ -54,7 +54,7 @@ async function openLogin(): Promise<void> {
 }
 
 function PasswordForm({ token, name }: { token: string; name: string }): JSX.Element {
-  const { password, isReady, fields } = useNewPassword(name, 'Password');
+  const { password, isReady, fields } = useNewPassword(name, 'Password', token);
   const { busy, error, run } = useRequest();
   const [isSet, setIsSet] = useState(false);
   const submit = (event: Event) => {

@@ -45,3 +45,17 @@ export function logOut(): Promise<{ readonly redirect?: string }> {
 export function firstRun(token: string, name: string, password: string): Promise<void> {
   return requestJson('POST', '/api/v1/first-run', { body: { token, name, password } });
 }
+
+/** Rejects if the first-run link was used or replaced. */
+export function checkFirstRun(token: string, signal: AbortSignal): Promise<object> {
+  return requestJson('POST', '/api/v1/first-run/check', { body: { token }, signal });
+}
+
+/** Why the controller would refuse a new password; null: it wouldn't. `token`: of a link, or empty with a session. */
+export async function passwordRefusal(
+  body: { readonly token: string; readonly name: string; readonly password: string },
+  signal: AbortSignal,
+): Promise<string | null> {
+  return (await requestJson<{ refusal: string | null }>('POST', '/api/v1/password/check', { body, signal }))
+    .refusal;
+}

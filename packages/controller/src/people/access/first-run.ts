@@ -78,13 +78,13 @@ export async function completeFirstRun(
   },
   now: number,
 ): Promise<User> {
-  await checkToken(store, input.token, now);
+  await checkFirstRunToken(store, input.token, now);
   const name = checkUserName(input.name);
   const password = await hashNewPassword(store, input.password, name);
   const { user, write } = newUser({ name, role: 'admin', password, createdAt: now });
   const actor = { name, door: 'http', address: input.address } as const;
   const replaced = await commitWithRetry(store, `User ${name}`, async () => {
-    const modRevision = await checkToken(store, input.token, now);
+    const modRevision = await checkFirstRunToken(store, input.token, now);
     const earlier = await getJson<User>(store, write.key);
     const dropped = earlier === undefined ? [] : ownedKeys(requireLocal(earlier.value, 'password'));
     const record = auditWrite({
@@ -105,8 +105,8 @@ export async function completeFirstRun(
   return user;
 }
 
-/** Returns the store revision of a valid token. */
-async function checkToken(store: Store, token: string, now: number): Promise<number> {
+/** Returns the store revision of a valid token. Throws like `completeFirstRun`. */
+export async function checkFirstRunToken(store: Store, token: string, now: number): Promise<number> {
   const offered = await getJson<Link>(store, firstRunKey);
   if (offered === undefined) throw linkUsed();
   const { value: link, modRevision } = offered;

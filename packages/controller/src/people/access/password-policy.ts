@@ -41,12 +41,17 @@ async function isCommon(text: string): Promise<boolean> {
   return commonPasswords.includes(hashOf(text).slice(0, digits));
 }
 
+/** `checkPassword` with the name of the cluster in this store. */
+export async function checkNewPassword(store: Store, password: string, user: string): Promise<void> {
+  const cluster = (await getJson<{ name: string }>(store, keys.cluster))?.value.name ?? 'shoal';
+  await checkPassword(password, { user, cluster });
+}
+
 /**
  * Checks a user's new password, and returns its hash.
  * @throws ShoalError `invalid_input`
  */
 export async function hashNewPassword(store: Store, password: string, user: string): Promise<PasswordHash> {
-  const cluster = (await getJson<{ name: string }>(store, keys.cluster))?.value.name ?? 'shoal';
-  await checkPassword(password, { user, cluster });
+  await checkNewPassword(store, password, user);
   return hashPassword(password);
 }

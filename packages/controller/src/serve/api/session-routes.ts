@@ -3,7 +3,9 @@ import type { FastifyInstance } from 'fastify';
 import { RateLimiter } from '../../base/store/rate-limiter.js';
 import type { Store } from '../../base/store/store.js';
 import { loginEvent } from '../../observe/timeline/request-events.js';
-import { completeFirstRun } from '../../people/access/first-run.js';
+import { checkFirstRunToken, completeFirstRun } from '../../people/access/first-run.js';
+import { invitedUser } from '../../people/access/invitations.js';
+import { checkNewPassword } from '../../people/access/password-policy.js';
 import type { SignOn } from '../../people/sso/sign-on.js';
 import { outcomeOf } from '../../records/audit/audit.js';
 import { bodyLimit, bodyOf, bodySchema } from '../../records/feature/request-body.js';
@@ -16,6 +18,7 @@ export interface SessionRoutesDeps extends LoginRoutesDeps {
   readonly logger: Logger;
 }
 
+const tokenBody = bodySchema('token');
 const firstRunBody = bodySchema('token', 'name', 'password');
 
 /** Adds the API routes that need no session: current user, login, logout, first run. */
@@ -38,6 +41,25 @@ export function addSessionRoutes(app: FastifyInstance, deps: SessionRoutesDeps):
     if (actor?.credential?.kind === 'session')
       await audit.record({ at: now(), actor, operation: 'session.logout', input: {}, outcome: 'ok' });
     return { redirect };
+  });
+
+  // It needs a session or a link, because its answer depends on the cluster's name.
+  app.post(`${restPrefix}/password/check`, { bodyLimit }, async (request) => {
+    const { token = '', name = '', password = '' } = bodyOf(request, firstRunBody);
+    if (token === '') await authentication.require(request);
+    else await checkFirstRunToken(store, token, now()).catch(() => invitedUser(store, token, now()));
+    return checkNewPassword(store, password, name).then(
+      () => ({ refusal: null }),
+      (thrown: unknown) => {
+        if (ShoalError.is(thrown) && thrown.code === 'invalid_input') return { refusal: thrown.message };
+        throw thrown;
+      },
+    );
+  });
+
+  app.post(`${restPrefix}/first-run/check`, { bodyLimit }, async (request) => {
+    await checkFirstRunToken(store, bodyOf(request, tokenBody)['token'] ?? '', now());
+    return {};
   });
 
   app.post(`${restPrefix}/first-run`, { bodyLimit }, async (request, reply) => {
