@@ -24,7 +24,7 @@ async function lifeOfToken(t: Test, { page, cluster }: Story): Promise<void> {
   await dialog.getByLabel('Role').selectOption('operator');
   await dialog.getByLabel('Blueprints').fill('shop, cart');
   await press('Create');
-  await dialog.getByRole('alert').waitFor();
+  await dialog.getByRole('alert').getByText('Check the field “Name”').waitFor();
   await checkLooks(t, page, 'api-token-refused');
   await dialog.getByLabel('Name', { exact: true }).fill('deploy-shop');
   await press('Create');

@@ -62,6 +62,13 @@ async function imported(t: Test, { page }: Story): Promise<void> {
   await region(page, 'No certificates yet').waitFor();
   const dialog = await add(page, 'Import files', 'shop');
   await dialog.getByLabel('Files').setInputFiles(join(directory, 'shop.p12'));
+  await press(dialog, 'Import');
+  await dialog.locator('.field', { hasText: 'Password' }).getByText('p12 is encrypted').waitFor();
+  t.equal(
+    await dialog.getByRole('alert').textContent(),
+    'Nothing was saved. Check the field “Password”Give its password.',
+  );
+  await checkLooks(t, page, 'certificate-password');
   await dialog.getByLabel('Password').fill('herring');
   await press(dialog, 'Import');
   await dialog
@@ -75,6 +82,7 @@ async function imported(t: Test, { page }: Story): Promise<void> {
   await heading(page, 'shop expiring').waitFor();
   t.equal((await region(page, 'All host names').textContent())?.split('\n').length, 400);
   t.equal(await button(page, 'Renew…').count(), 0, 'Shoal can’t renew it');
+  t.equal(await button(page, 'Restore previous…').count(), 0, 'it has no previous version');
 }
 
 async function ordered(t: Test, { page }: Story): Promise<void> {
@@ -87,7 +95,7 @@ async function ordered(t: Test, { page }: Story): Promise<void> {
   await dialog.getByLabel('DNS provider').fill('zone');
   await checkLooks(t, page, 'certificate-order');
   await press(dialog, 'Order');
-  await dialog.getByRole('alert').getByText('change the order and agree').waitFor();
+  await dialog.getByRole('alert').getByText('change the order and agree to them.').waitFor();
   await press(dialog, 'Change the order');
   await dialog.getByLabel('I agree').check();
   await press(dialog, 'Order');

@@ -148,6 +148,12 @@ async function backups(t: Test, story: Story): Promise<void> {
   );
   await button(page, 'Change the schedule').click();
   t.equal(await page.getByLabel('Backups to keep').count(), 0, 'controller.yaml has it');
+  await fill(page, 'Interval', 'daily');
+  await press(page, 'Save');
+  await page
+    .locator('.field', { hasText: 'Interval' })
+    .getByText(/^Expected .*, or never$/)
+    .waitFor();
   await fill(page, 'Interval', '6h');
   await submit(page);
   await table(page, 'Backups').waitFor();

@@ -91,6 +91,28 @@ t.test("settings have the checks of controller.yaml, and can't name paths of the
   t.has(await get(controller, 'backup'), { version: 0 });
 });
 
+t.test('a mistake in the settings has the path of its stored key', async (t) => {
+  const controller = await start(t, fixture(t));
+  const url = 'http://127.0.0.1:9/x';
+  const mistakes: [SettingsName, object, object][] = [
+    ['alerts', { repeat: '1s' }, { path: '/alerts/repeat' }],
+    ['alerts', { receivers: [{ webhook: 'chat' }] }, { path: '/alerts/receivers/0/webhook' }],
+    ['alerts', { receivers: [{ webhook: url, token: 'a b' }] }, { path: '/alerts/receivers/0/token' }],
+    [
+      'alerts',
+      { receivers: [{ alertmanager: url, user: 'a' }] },
+      { path: '/alerts/receivers/0', key: 'password' },
+    ],
+    ['backup', { every: 'daily' }, { path: '/backup/every' }],
+    ['backup', { every: '1s' }, { path: '/backup/every' }],
+    ['backup', { s3: { url, accessKeyId: 'a' } }, { path: '/backup/s3', key: 'secretKey' }],
+    ['sso', { issuer: url }, { path: '/sso', key: 'clientId' }],
+    ['sso', { issuer: url, clientId: 'a' }, { path: '/sso/defaultRole' }],
+  ];
+  for (const [name, settings, problem] of mistakes)
+    t.has(await set(controller, name, settings).catch((error: unknown) => error), { problems: [problem] });
+});
+
 t.test("a folder that can't be written is refused, unless backups are off", async (t) => {
   const directory = fixture(t);
   const controller = await start(t, directory);

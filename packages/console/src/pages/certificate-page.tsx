@@ -79,7 +79,7 @@ interface ActionsProps {
   readonly onOpen: (dialog: OpenDialog) => void;
 }
 
-function Actions({ certificate: { source }, onOpen }: ActionsProps): JSX.Element {
+function Actions({ certificate: { source, canRestore }, onOpen }: ActionsProps): JSX.Element {
   return (
     <>
       {source !== 'imported' && (
@@ -90,7 +90,7 @@ function Actions({ certificate: { source }, onOpen }: ActionsProps): JSX.Element
       <button type="button" class="button" onClick={() => onOpen('replace')}>
         Replace…
       </button>
-      {source !== 'cluster' && (
+      {canRestore && (
         <button type="button" class="button" onClick={() => onOpen('restore')}>
           Restore previous…
         </button>

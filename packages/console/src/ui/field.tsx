@@ -3,6 +3,7 @@ import type { ComponentChildren, JSX } from 'preact';
 import { useId } from 'preact/hooks';
 import { useDraftField } from '../data/drafts/dialog-draft.js';
 import { isSecretName } from '../data/drafts/secret-text.js';
+import { useMistake } from './form-mistakes.js';
 import { type Clean, useCleanInput, verbatim } from './use-clean-input.js';
 
 interface FieldProps {
@@ -11,6 +12,8 @@ interface FieldProps {
   readonly onInput: (value: string) => void;
   readonly hint?: ComponentChildren;
   readonly error?: string | undefined;
+  /** Its dotted key in the request. With it, the field shows what the controller finds wrong with its value. */
+  readonly path?: string;
   readonly name?: string;
   /** Default `text`. */
   readonly type?: 'text' | 'password' | 'number';
@@ -33,13 +36,16 @@ export function Field({
   value,
   onInput,
   hint,
-  error,
+  error: ownError,
+  path,
   type = 'text',
   clean = type === 'password' ? verbatim : cleanText,
   secret = type === 'password' || isSecretName(label),
   ...input
 }: FieldProps): JSX.Element {
   const id = useId();
+  const mistake = useMistake(path, label);
+  const error = ownError ?? mistake;
   // A proof of identity must be entered each time.
   const isProof = input.autocomplete === 'current-password' || input.autocomplete === 'one-time-code';
   const control = useCleanInput(

@@ -1,7 +1,9 @@
 import type { ComponentChildren, JSX } from 'preact';
+import { useState } from 'preact/hooks';
 import { useRequest } from '../data/lib/use-request.js';
 import { Dialog, DialogActions } from './dialog.js';
 import { DialogError } from './dialog-error.js';
+import { FormMistakesContext, withoutFieldMistakes } from './form-mistakes.js';
 
 interface FormDialogProps {
   readonly title: string;
@@ -15,7 +17,7 @@ interface FormDialogProps {
   readonly children: ComponentChildren;
 }
 
-/** A form in a dialog. It shows the error if `submit` fails. */
+/** A form in a dialog. If `submit` fails, it shows the error, and its problems beside the fields with their `path`. */
 export function FormDialog({
   title,
   action,
@@ -26,6 +28,7 @@ export function FormDialog({
   children,
 }: FormDialogProps): JSX.Element {
   const { busy, error, run } = useRequest();
+  const [labels] = useState(() => new Map<string, string>());
   const onSubmit = (event: Event) => {
     event.preventDefault();
     void run(submit);
@@ -33,8 +36,10 @@ export function FormDialog({
   return (
     <Dialog title={title} onClose={onClose} closable={!busy}>
       <form class="form" onSubmit={onSubmit}>
-        {children}
-        {error !== undefined && <DialogError error={error} onClose={onClose} />}
+        <FormMistakesContext.Provider value={{ labels, problems: error?.problems ?? [] }}>
+          {children}
+        </FormMistakesContext.Provider>
+        {error !== undefined && <DialogError error={withoutFieldMistakes(error, labels)} onClose={onClose} />}
         <DialogActions busy={busy} disabled={disabled} onCancel={onClose}>
           {busy ? busyAction : action}
         </DialogActions>

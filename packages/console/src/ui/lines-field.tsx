@@ -2,6 +2,7 @@ import type { ComponentChildren, JSX } from 'preact';
 import { useId } from 'preact/hooks';
 import { useDraftField } from '../data/drafts/dialog-draft.js';
 import { isSecretName } from '../data/drafts/secret-text.js';
+import { useMistake } from './form-mistakes.js';
 import { type Clean, useCleanInput, verbatim } from './use-clean-input.js';
 
 interface LinesFieldProps {
@@ -10,6 +11,8 @@ interface LinesFieldProps {
   readonly onInput: (value: string) => void;
   readonly hint: ComponentChildren;
   readonly error?: string | undefined;
+  /** Its dotted key in the request. With it, the field shows what the controller finds wrong with its value. */
+  readonly path?: string;
   readonly rows: number;
   /** Default: `verbatim`. */
   readonly clean?: Clean;
@@ -23,12 +26,15 @@ export function LinesField({
   value,
   onInput,
   hint,
-  error,
+  error: ownError,
+  path,
   rows,
   clean = verbatim,
   secret = isSecretName(label),
 }: LinesFieldProps): JSX.Element {
   const id = useId();
+  const mistake = useMistake(path, label);
+  const error = ownError ?? mistake;
   const control = useCleanInput(value, useDraftField(label, value, onInput, secret), clean);
   return (
     <div class="field">

@@ -1,6 +1,7 @@
 import { capitalized } from '@shoal/common/words';
 import type { ComponentChildren, JSX } from 'preact';
 import type { ApiError } from '../data/api/api-error.js';
+import { withoutFlags } from '../data/lib/field-mistakes.js';
 import { Icon } from './icon.js';
 import { Link } from './link.js';
 
@@ -46,7 +47,7 @@ export function ErrorNotice({
           ))}
         </ul>
       )}
-      {error.hint !== undefined && <p>{capitalized(error.hint)}</p>}
+      {error.hint !== undefined && <p>{capitalized(withoutFlags(error.hint))}</p>}
       {links.length > 0 && (
         <p>
           {links.map(({ text, link }) => (

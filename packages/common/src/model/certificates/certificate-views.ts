@@ -64,4 +64,6 @@ export interface CertificateView {
   readonly nodes: readonly CertificateNodeView[];
   /** Null unless it is ordered by ACME. */
   readonly acme: AcmeView | null;
+  /** Only from `certificate.get`: it has a previous version that hasn't expired. */
+  readonly canRestore?: boolean;
 }

@@ -26,6 +26,7 @@ export function AcmeFields({ draft, change }: DraftProps): JSX.Element {
     <>
       <LinesField
         label="Host names"
+        path="hosts"
         clean={cleanHost}
         rows={3}
         value={draft.hosts}
@@ -42,6 +43,7 @@ export function AcmeFields({ draft, change }: DraftProps): JSX.Element {
         <>
           <Field
             label="Directory URL"
+            path="directory"
             clean={cleanHost}
             required
             value={draft.directory}
@@ -49,6 +51,7 @@ export function AcmeFields({ draft, change }: DraftProps): JSX.Element {
           />
           <LinesField
             label="Root certificate"
+            path="directoryCa"
             rows={2}
             value={draft.directoryCa}
             onInput={(directoryCa) => change({ directoryCa })}
@@ -58,6 +61,7 @@ export function AcmeFields({ draft, change }: DraftProps): JSX.Element {
       )}
       <Field
         label="Email"
+        path="email"
         clean={cleanHost}
         value={draft.email}
         onInput={(email) => change({ email })}

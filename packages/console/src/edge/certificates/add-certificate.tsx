@@ -97,6 +97,7 @@ function NameField({ draft: { name }, change }: DraftProps): JSX.Element {
   return (
     <Field
       label="Name"
+      path="name"
       value={name}
       onInput={(typed) => change({ name: typed })}
       autocomplete="off"
@@ -116,6 +117,7 @@ function ClusterFields({ draft, change }: DraftProps): JSX.Element {
     <>
       <LinesField
         label="Host names"
+        path="hosts"
         clean={cleanHost}
         rows={3}
         value={draft.hosts}
@@ -124,6 +126,7 @@ function ClusterFields({ draft, change }: DraftProps): JSX.Element {
       />
       <Field
         label="Lifetime in days"
+        path="days"
         type="number"
         required
         min={1}

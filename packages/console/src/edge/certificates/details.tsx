@@ -1,5 +1,6 @@
 import type { AcmeView, CertificateDetails, CertificateNodeView, CertificateView } from '@shoal/common';
 import type { JSX } from 'preact';
+import { withoutFlags } from '../../data/lib/field-mistakes.js';
 import { count, formatNumber, sentence } from '../../data/lib/format.js';
 import { compareNames, visibleText } from '../../data/lib/names.js';
 import { absoluteTime } from '../../data/lib/time.js';
@@ -66,7 +67,7 @@ function AcmeProblems({ acme: { lastFailure, failures, clockWarning } }: { acme:
           }
         >
           <p>{sentence(lastFailure.message)}</p>
-          {lastFailure.hint !== '' && <p>{lastFailure.hint}</p>}
+          {lastFailure.hint !== '' && <p>{withoutFlags(lastFailure.hint)}</p>}
         </Notice>
       )}
       {clockWarning !== undefined && <Notice tone="warn" title={sentence(clockWarning)} />}

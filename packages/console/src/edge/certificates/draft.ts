@@ -82,6 +82,8 @@ function filled(texts: Readonly<Record<string, string>>): Record<string, string>
 
 async function filesOf({ files, pasted }: Draft): Promise<CertificateFile[]> {
   const all = pasted.trim() === '' ? files : [...files, new File([pasted], 'the pasted text')];
+  const empty = all.find(({ size }) => size === 0);
+  if (empty !== undefined) throw new Error(`The file ${empty.name} is empty.`);
   const bytes = all.reduce((sum, { size }) => sum + size, 0);
   if (bytes > mostBytes)
     throw new Error(`The files are too large (${formatBytes(bytes)}). The limit is 1 MiB.`);

@@ -58,6 +58,7 @@ export function ImportFields({ draft: { files, pasted, password }, change }: Dra
       />
       <Field
         label="Password"
+        path="password"
         type="password"
         autocomplete="new-password"
         value={password}

@@ -11,17 +11,6 @@ interface Order {
   readonly outcome: 'running' | 'issued' | ApiError;
 }
 
-/** For errors whose hints name options of the command line. */
-const hints: Readonly<Record<string, string>> = {
-  'acme-terms-not-agreed': 'Read them, then change the order and agree to them.',
-  'acme-binding-missing': 'Get a key ID and an HMAC key from the CA, then change the order and enter them.',
-};
-
-function withOwnHint(error: ApiError): ApiError {
-  const hint = hints[error.reason ?? ''];
-  return hint === undefined ? error : new ApiError({ code: error.code, message: error.message, hint });
-}
-
 /** A controller that stops also ends the stream. */
 async function confirmIssued(name: string): Promise<void> {
   const { acme } = await call('certificate.get', { name });
@@ -42,7 +31,7 @@ function useOrder(name: string): Order {
       .then(() => confirmIssued(name))
       .then(
         () => setOutcome('issued'),
-        (thrown) => setOutcome(withOwnHint(ApiError.from(thrown))),
+        (thrown) => setOutcome(ApiError.from(thrown)),
       );
     return () => abort.abort();
   }, [name]);

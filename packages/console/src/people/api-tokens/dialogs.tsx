@@ -46,6 +46,7 @@ export function CreateApiToken({ onClose }: Pick<TokenDialogProps, 'onClose'>): 
     >
       <Field
         label="Name"
+        path="name"
         value={name}
         onInput={setName}
         autocomplete="off"

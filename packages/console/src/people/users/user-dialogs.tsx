@@ -27,6 +27,7 @@ export function InviteUser({ onClose }: { onClose: () => void }): JSX.Element {
     >
       <Field
         label="User name"
+        path="name"
         autocomplete="off"
         required
         value={name}

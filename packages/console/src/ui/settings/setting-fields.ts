@@ -1,5 +1,4 @@
 import type { SettingValues } from '@shoal/common';
-import { capitalized } from '@shoal/common/words';
 
 /** What was typed, by the fields' paths. Null: a secret is to be removed. */
 export type Edits = Readonly<Record<string, string | null>>;
@@ -64,19 +63,4 @@ export function applyEdits(
     if (edit === undefined || (edit === '' && isSealed(field))) return result;
     return withValue(result, path, parse(field, field.path === 'password' ? edit : edit.trim()));
   }, values);
-}
-
-/** What is wrong with one field. */
-export interface FieldMistake {
-  readonly field: SettingField;
-  readonly text: string;
-}
-
-/** The field that a message such as `alerts.receivers[0].smtp: expected host:port, found ...` is about. */
-export function mistakeIn(message: string, fields: readonly SettingField[]): FieldMistake | undefined {
-  const [, place, text = ''] = /^(\S+?)(?:\[\d+\])?: (.*?)(?:, found .*)?$/s.exec(message) ?? [];
-  const [field] = fields
-    .filter(({ path }) => place?.endsWith(`.${path}`))
-    .toSorted((one, other) => other.path.length - one.path.length);
-  return field && { field, text: capitalized(text) };
 }

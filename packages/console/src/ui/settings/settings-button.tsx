@@ -2,23 +2,13 @@ import type { SettingValues } from '@shoal/common';
 import { cleanHost, cleanText } from '@shoal/common/words';
 import type { ComponentChildren, JSX } from 'preact';
 import { useState } from 'preact/hooks';
-import { ApiError } from '../../data/api/api-error.js';
 import { Checkbox } from '../checkbox.js';
 import { Field } from '../field.js';
 import { FormDialog } from '../form-dialog.js';
 import { LinesField } from '../lines-field.js';
 import { SelectField } from '../select-field.js';
 import { verbatim } from '../use-clean-input.js';
-import {
-  applyEdits,
-  type Edits,
-  type FieldMistake,
-  fieldText,
-  isSealed,
-  mistakeIn,
-  type SettingField,
-  valueAt,
-} from './setting-fields.js';
+import { applyEdits, type Edits, fieldText, isSealed, type SettingField, valueAt } from './setting-fields.js';
 
 interface SettingsButtonProps {
   readonly label: string;
@@ -38,21 +28,8 @@ export function SettingsButton(props: SettingsButtonProps): JSX.Element {
   const { label, subject, title, fields, values, defaults = {}, save, children } = props;
   const [edits, setEdits] = useState<Edits>();
   const edited = applyEdits(values, fields, edits ?? {});
-  const [mistake, setMistake] = useState<FieldMistake>();
   const shown = fields.filter(({ when }) => when?.(edited) !== false);
-  const close = () => {
-    setEdits(undefined);
-    setMistake(undefined);
-  };
-  const refuse = (thrown: unknown): never => {
-    const found = mistakeIn(ApiError.from(thrown).message, shown);
-    setMistake(found);
-    if (found === undefined) throw thrown;
-    throw new ApiError({
-      code: 'invalid_input',
-      message: `Nothing was saved. Check the field “${found.field.label}”`,
-    });
-  };
+  const close = () => setEdits(undefined);
   return (
     <>
       <button type="button" class="button small" onClick={() => setEdits({})}>
@@ -66,7 +43,7 @@ export function SettingsButton(props: SettingsButtonProps): JSX.Element {
           title={title}
           action="Save"
           busyAction="Saving…"
-          submit={() => save(edited).then(close, refuse)}
+          submit={() => save(edited).then(close)}
           onClose={close}
         >
           {children}
@@ -77,7 +54,6 @@ export function SettingsButton(props: SettingsButtonProps): JSX.Element {
               stored={valueAt(values, field.path)}
               usual={valueAt(defaults, field.path)}
               edit={edits[field.path]}
-              error={mistake?.field.path === field.path ? mistake.text : undefined}
               onEdit={(edit) => setEdits((before) => ({ ...before, [field.path]: edit }))}
             />
           ))}
@@ -92,21 +68,20 @@ interface InputProps {
   readonly stored: unknown;
   readonly usual: unknown;
   readonly edit: string | null | undefined;
-  readonly error: string | undefined;
   readonly onEdit: (edit: string | null) => void;
 }
 
-function Input({ field, stored, usual, edit, error, onEdit }: InputProps): JSX.Element {
-  const { label, kind, options, required = false } = field;
+function Input({ field, stored, usual, edit, onEdit }: InputProps): JSX.Element {
+  const { path, label, kind, options, required = false } = field;
   const isKept = isSealed(field) && stored !== undefined;
   const value = edit ?? (isSealed(field) ? '' : fieldText(stored));
   if (options !== undefined)
-    return <SelectField label={label} options={options} value={value} onChange={onEdit} error={error} />;
+    return <SelectField label={label} options={options} value={value} onChange={onEdit} path={path} />;
   const hint = isKept
     ? 'It is set. Leave this empty to keep it.'
     : `${field.hint ?? ''}${usual === undefined ? '' : ` Default: ${usual}.`}`;
   const clean = field.hasHost ? cleanHost : field.path === 'password' ? verbatim : cleanText;
-  const common = { label, value, hint, error, clean, secret: isSealed(field), onInput: onEdit };
+  const common = { label, value, hint, path, clean, secret: isSealed(field), onInput: onEdit };
   return (
     <>
       {kind === 'list' || kind === 'pem' ? (

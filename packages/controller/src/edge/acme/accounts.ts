@@ -124,7 +124,7 @@ function checkRequirements({ directory, connection }: Ca, isAgreed: boolean, has
       'acme-binding-missing',
       `The CA at ${connection.host} requires external account binding`,
       {
-        hint: 'Get a key from the CA, and add --eab-key-id with --eab-key-file or --eab-secret.',
+        hint: 'Get a key ID and an HMAC key from the CA, and add them to the order (--eab-key-id with --eab-key-file or --eab-secret).',
       },
     );
   }
@@ -132,7 +132,7 @@ function checkRequirements({ directory, connection }: Ca, isAgreed: boolean, has
     throw new ShoalError(
       'acme-terms-not-agreed',
       `The CA at ${connection.host} requires that you agree to its terms: ${foreignText(String(termsOfService))}`,
-      { hint: 'Read them, then add --agree-terms.' },
+      { hint: 'Read them, then change the order and agree to them (--agree-terms).' },
     );
   }
 }

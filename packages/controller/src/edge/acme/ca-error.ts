@@ -34,7 +34,7 @@ export class CaError extends ShoalError {
 
 const hints: ReadonlyMap<string, string> = new Map([
   ['rejectedIdentifier', 'Leave that name out, or use another CA.'],
-  ['invalidContact', 'Check --email.'],
+  ['invalidContact', 'Check the email address (--email).'],
   ['caa', "Allow this CA in the domain's CAA records."],
 ]);
 
@@ -72,8 +72,7 @@ export function answerError(
   if (status === 429 || type === 'rateLimited') return error('acme-ca-limit', 'reports a rate limit', wait);
   if (status >= 500) return error('acme-ca-unavailable', 'has a server error', wait);
   if (status === 404 && type !== '') return error('acme-refused', "doesn't find what it was asked for", wait);
-  const hint =
-    type === '' ? "Check that --directory is the URL of the CA's ACME directory." : hints.get(type);
+  const hint = type === '' ? "Check the URL of the CA's ACME directory (--directory)." : hints.get(type);
   return error(
     'acme-refused',
     'refused the request',
@@ -95,7 +94,7 @@ export function connectionError(ca: string, thrown: unknown): ShoalError {
     {
       hint: /NOT_YET_VALID|EXPIRED/.test(code)
         ? "Check the controller's clock: date -u"
-        : 'For a private CA, pass its root certificate with --directory-ca FILE.',
+        : 'For a private CA, give its root certificate (--directory-ca FILE).',
     },
   );
 }
@@ -103,6 +102,6 @@ export function connectionError(ca: string, thrown: unknown): ShoalError {
 /** The error for an answer that doesn't follow the protocol. */
 export function invalidAnswer(what: string): ShoalError {
   return new ShoalError('acme-answer-invalid', `The CA's answer can't be used: ${what}`, {
-    hint: "Check that --directory is the URL of the CA's ACME directory. If it is, report this to the CA.",
+    hint: "Check the URL of the CA's ACME directory (--directory). If it is right, report this to the CA.",
   });
 }

@@ -12,7 +12,7 @@ export function httpSolver({ answering, missing }: ChallengeAnswers, report: (te
       missing.length === 0
         ? [
             'no node runs one that supports it',
-            'Run the newest haproxy or nginx-lb on port 80, or use --dns-provider.',
+            'Run the newest haproxy or nginx-lb on port 80, or use a DNS provider (--dns-provider).',
           ]
         : [`${listed(missing, 5)} didn't confirm the change`, `See why: shoal node show ${missing[0]}`];
     throw new ShoalError('acme-no-balancer', `No balancer can answer the HTTP-01 challenge: ${why}`, {

@@ -42,7 +42,7 @@ export function orderSettingsOf(
   if (dnsProvider !== undefined) findProvider(dnsProvider, providers);
   else if (wildcard !== undefined) {
     throw new ShoalError('acme-order-invalid', `${wildcard} is a wildcard, which needs DNS-01`, {
-      hint: 'Add a provider to acme.dnsProviders in controller.yaml, and name it with --dns-provider.',
+      hint: 'Add a provider to acme.dnsProviders in controller.yaml, and name it in the order (--dns-provider).',
     });
   }
   return {

@@ -12,7 +12,7 @@ export async function registrationOf(
       'acme-order-invalid',
       'External account binding needs a key ID and exactly one key',
       {
-        hint: 'Use --eab-key-id with either --eab-key-file or --eab-secret.',
+        hint: 'Give both, or neither (--eab-key-id with either --eab-key-file or --eab-secret).',
       },
     );
   }

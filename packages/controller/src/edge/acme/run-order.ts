@@ -110,7 +110,7 @@ async function authorize(attempt: Attempt, order: Order): Promise<void> {
     const challenge = offered.find(({ type }) => type === solver.type);
     if (challenge !== undefined) return { host, challenge };
     throw new ShoalError('acme-refused', `The CA doesn't offer ${solver.type.toUpperCase()} for ${host}`, {
-      hint: `Order it ${solver.type === 'http-01' ? 'with' : 'without'} --dns-provider.`,
+      hint: `Order it ${solver.type === 'http-01' ? 'with' : 'without'} a DNS provider (--dns-provider).`,
     });
   });
   const proofs = challenges.map(({ host, challenge }) => {

@@ -72,8 +72,10 @@ export class Certificates {
 
   /** @throws ShoalError `not_found` */
   async get(name: string): Promise<CertificateView> {
-    const users = await this.#users();
-    return this.#view(this.#deps.certificateStore.require(name), users.get(name));
+    const { certificateStore, now } = this.#deps;
+    const [users, previous] = await Promise.all([this.#users(), certificateStore.previous(name)]);
+    const canRestore = previous !== undefined && (previous.notAfter ?? Infinity) > now();
+    return { ...this.#view(certificateStore.require(name), users.get(name)), canRestore };
   }
 
   /** Imports files as a new version, unless the newest has the same chain. @throws ShoalError `invalid_input` */

@@ -4,10 +4,10 @@ import {
   durationSchema,
   type JsonSchema,
   parseDuration,
-  ShoalError,
 } from '@shoal/common';
 import type { Section } from '../../base/config/base-config.js';
 import type { SecretSource } from '../../base/config/secret-file.js';
+import { settingError } from '../../base/config/setting-error.js';
 
 interface Login {
   readonly user: string;
@@ -190,8 +190,11 @@ export function readAlertSettings(file: AlertsFile): AlertSettings {
   const { after, repeat, latencyFloor, receivers, ...rest } = file;
   const repeatMs = parseDuration(repeat);
   if (repeatMs < shortestRepeatMs) {
-    const message = `alerts.repeat: expected at least 1m, found ${repeat}`;
-    throw new ShoalError('controller-setting-too-small', message);
+    throw settingError(
+      'controller-setting-too-small',
+      'alerts.repeat',
+      `expected at least 1m, found ${repeat}`,
+    );
   }
   if (file.console !== undefined) checkUrl('alerts.console', file.console);
   return {
@@ -212,15 +215,16 @@ function destinationOf(file: ReceiverFile, where: string): Destination {
   const token = tokenFile === undefined ? {} : { tokenFile };
   const login = user === undefined || passwordFile === undefined ? {} : { login: { user, passwordFile } };
   if (user !== undefined && email === undefined && (alertmanager === undefined || tokenFile !== undefined))
-    throw new ShoalError(
+    throw settingError(
       'config-invalid',
-      `${where}.user: expected email, or alertmanager without tokenFile`,
+      `${where}.user`,
+      'expected email, or alertmanager without tokenFile',
     );
   const hook = { kind: 'webhook', ...token, ...(file.format && { format: file.format }) } as const;
   if (webhookFile !== undefined) return { ...hook, urlFile: webhookFile };
   if (webhook !== undefined) return { ...hook, url: checkUrl(`${where}.webhook`, webhook) };
   if (file.format !== undefined)
-    throw new ShoalError('config-invalid', `${where}.format: only applies to a webhook`);
+    throw settingError('config-invalid', `${where}.format`, 'only applies to a webhook');
   if (alertmanager !== undefined) {
     return { kind: 'alertmanager', url: checkUrl(`${where}.alertmanager`, alertmanager), ...token, ...login };
   }
@@ -237,7 +241,7 @@ function destinationOf(file: ReceiverFile, where: string): Destination {
 /** The pattern accepts some addresses that can't exist, such as `https://a:99999`. */
 export function checkUrl(key: string, url: string): string {
   if (URL.parse(url) !== null) return url;
-  throw new ShoalError('config-invalid', `${key}: the address is invalid`);
+  throw settingError('config-invalid', key, 'the address is invalid');
 }
 
 export const alertsSection: Section<{ readonly alerts: AlertsFile }, { readonly alerts: AlertSettings }> & {

@@ -1,13 +1,7 @@
-import {
-  durationSchema,
-  type JsonSchema,
-  parseDuration,
-  type Role,
-  type Scope,
-  ShoalError,
-} from '@shoal/common';
+import { durationSchema, type JsonSchema, parseDuration, type Role, type Scope } from '@shoal/common';
 import type { Section } from '../../base/config/base-config.js';
 import type { SecretSource } from '../../base/config/secret-file.js';
+import { settingError } from '../../base/config/setting-error.js';
 
 /** Gives a role to everyone whose role claim contains `value`. */
 export interface RoleRule extends Scope {
@@ -98,42 +92,41 @@ const ssoSchema: JsonSchema = {
 /** The login's security, or the way back to Shoal, depends on these. */
 const ownParameters = /^(client_id|redirect_uri|scope|state|nonce|response_(type|mode)|code_challenge.*)$/;
 
-function mistakeIn(file: SsoFile): string | undefined {
+function checkSettings(file: SsoFile): void {
   const { issuer, register, clientId, clientSecretFile, roles = [] } = file;
-  if (URL.parse(issuer) === null || issuer.includes('/.well-known/')) {
-    return `sso.issuer: expected a valid address without /.well-known/, found ${issuer}`;
-  }
-  if (file.keycloak !== undefined && (register || clientSecretFile !== undefined)) {
-    return 'sso.keycloak: the client is in the spec; remove register and clientSecretFile';
-  }
-  if (register && (clientId ?? clientSecretFile) !== undefined) {
-    return 'sso: expected either register, or clientId and clientSecretFile, found both';
-  }
-  if (!register && clientId === undefined) return 'sso: expected clientId, or register: true';
-  if (!register && file.registrationTokenFile !== undefined) {
-    return 'sso.registrationTokenFile: it is only used with register: true';
-  }
-  if (roles.length === 0 && file.defaultRole === undefined) {
-    return 'sso: expected roles or defaultRole; without them, nobody can log in';
-  }
+  const invalid = (place: string, text: string) => settingError('config-invalid', place, text);
+  if (URL.parse(issuer) === null || issuer.includes('/.well-known/'))
+    throw invalid('sso.issuer', `expected a valid address without /.well-known/, found ${issuer}`);
+  if (file.keycloak !== undefined && (register || clientSecretFile !== undefined))
+    throw invalid('sso.keycloak', 'the client is in the spec; remove register and clientSecretFile');
+  if (register && (clientId ?? clientSecretFile) !== undefined)
+    throw invalid('sso', 'expected either register, or clientId and clientSecretFile, found both');
+  if (!register && clientId === undefined)
+    throw settingError('config-invalid', 'sso', 'expected clientId, or register: true', {
+      missing: 'clientId',
+    });
+  if (!register && file.registrationTokenFile !== undefined)
+    throw invalid('sso.registrationTokenFile', 'it is only used with register: true');
+  if (roles.length === 0 && file.defaultRole === undefined)
+    throw invalid('sso.defaultRole', 'nobody can log in without this, because no roles are given to groups');
   const own = Object.keys(file.loginParameters ?? {}).find((name) => ownParameters.test(name));
-  if (own !== undefined) return `sso.loginParameters: Shoal sets ${own} itself; remove it`;
+  if (own !== undefined) throw invalid('sso.loginParameters', `Shoal sets ${own} itself; remove it`);
   const scoped = roles.find((rule) => rule.role === 'admin' && (rule.sites ?? rule.services) !== undefined);
-  return (
-    scoped &&
-    `sso.roles: "${scoped.value}" gives the role admin, which can't be limited to locations or services`
-  );
+  if (scoped !== undefined)
+    throw invalid(
+      'sso.roles',
+      `"${scoped.value}" gives the role admin, which can't be limited to locations or services`,
+    );
 }
 
 /** @throws ShoalError `invalid_input` for settings that contradict each other, or let nobody in */
 export function readSsoSettings(file: SsoFile): SsoSettings {
-  const mistake = mistakeIn(file);
-  if (mistake !== undefined) throw new ShoalError('config-invalid', mistake);
+  checkSettings(file);
   const { gracePeriod = '1h', checkEvery, register: _, ...given } = file;
   const gracePeriodMs = parseDuration(gracePeriod);
   if (gracePeriodMs < 30_000) {
-    const message = `sso.gracePeriod: expected at least 30s, found ${gracePeriod}`;
-    throw new ShoalError('controller-setting-too-small', message);
+    const text = `expected at least 30s, found ${gracePeriod}`;
+    throw settingError('controller-setting-too-small', 'sso.gracePeriod', text);
   }
   return {
     name: 'single sign-on',
@@ -162,7 +155,7 @@ function readCheckEvery(checkEvery: string, gracePeriod: string): number {
     (ms > 86_400_000 && 'at most 1d') ||
     (ms >= parseDuration(gracePeriod) && `less than gracePeriod (${gracePeriod})`);
   if (!expected) return ms;
-  throw new ShoalError('config-invalid', `sso.checkEvery: expected ${expected}, found ${checkEvery}`);
+  throw settingError('config-invalid', 'sso.checkEvery', `expected ${expected}, found ${checkEvery}`);
 }
 
 export const ssoSection: Section<{ readonly sso?: SsoFile }, { readonly sso?: SsoSettings }> & {

@@ -36,11 +36,11 @@ export interface PutOptions {
 /** @throws ShoalError `invalid_input` */
 export function validateCertificateName(name: string): void {
   if (new RegExp(secretNamePattern).test(name)) return;
-  throw new ShoalError(
-    'certificate-name-invalid',
-    `${JSON.stringify(name.slice(0, 80))} isn't a valid name for a certificate`,
-    { hint: "Use 1 to 63 characters from a-z, 0-9, '-', '.' and '_', starting with a letter or digit." },
-  );
+  const message = `${JSON.stringify(name.slice(0, 80))} isn't a valid name for a certificate`;
+  throw new ShoalError('certificate-name-invalid', message, {
+    problems: [{ path: '/name', message }],
+    hint: "Use 1 to 63 characters from a-z, 0-9, '-', '.' and '_', starting with a letter or digit.",
+  });
 }
 
 /** Stores the newest and the previous version of each certificate. Keys stay encrypted in memory. */

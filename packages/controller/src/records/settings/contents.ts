@@ -2,7 +2,9 @@
  * Stored settings have the keys of `controller.yaml`, but hold the content where that file names a file: `token` for
  * `tokenFile`. They must never name one, or an administrator could have any file of the host sent to a server.
  */
-import { isMapping, type JsonSchema, type SettingValues, ShoalError } from '@shoal/common';
+
+import { isMapping, type JsonSchema, type SettingValues } from '@shoal/common';
+import { settingError } from '../../base/config/setting-error.js';
 
 /** A key that names a file, or has its content. */
 interface Field {
@@ -57,19 +59,17 @@ function reference(sealed: string, text: string, { kind }: Field): object {
 function referenced({ value, path }: Field, contents: Contents): readonly [id: string, text: string] {
   const found = isMapping(value) && Object.entries(contents).find(([id]) => id === value['sealed']);
   if (found) return found;
-  throw new ShoalError(
-    'config-invalid',
-    `${path}: expected text, or { sealed: ID } of a value that is stored`,
-  );
+  throw settingError('config-invalid', path, 'expected text, or { sealed: ID } of a value that is stored');
 }
 
 function checkedText({ key, path }: Field, given: string): string {
   const text = given.trim();
   const isPem = key === 'ca';
   if (text !== '' && text.length <= longest && (isPem || !/\s/.test(text))) return text;
-  throw new ShoalError(
+  throw settingError(
     'config-invalid',
-    `${path}: expected ${isPem ? 'certificates' : 'one line without spaces'}`,
+    path,
+    `expected ${isPem ? 'certificates' : 'one line without spaces'}`,
   );
 }
 
@@ -86,7 +86,7 @@ export function takeContents(
   const values = replaceFields(section, (field) => {
     const { key, value, path, kind } = field;
     if (kind === 'file') {
-      throw new ShoalError('setting-names-path', `${path}: only controller.yaml can name a file`, {
+      throw settingError('setting-names-path', path, 'only controller.yaml can name a file', {
         hint: `Give its content as ${key.replace(/File$/, '')}.`,
       });
     }

@@ -2,6 +2,7 @@ import {
   compileSchema,
   documentOfValue,
   type JsonSchema,
+  type Problem,
   type SettingsName,
   type SettingValues,
   ShoalError,
@@ -75,15 +76,24 @@ export function readSection<Config>(
     ),
     validator,
   );
-  if (problems.length > 0) {
-    const messages = problems.slice(0, 20).map(({ message }) => withStoredKeys(message));
-    throw new ShoalError('config-invalid', messages.join('; '));
-  }
+  if (problems.length > 0) throw refusal(problems.slice(0, 20));
   try {
     return section.read(file((text) => new HeldSecret(text)) as never);
   } catch (thrown) {
-    throw ShoalError.is(thrown) ? new ShoalError('config-invalid', withStoredKeys(thrown.message)) : thrown;
+    if (!ShoalError.is(thrown)) throw thrown;
+    throw refusal(thrown.problems.length > 0 ? thrown.problems : [{ message: thrown.message }]);
   }
+}
+
+/** Stored settings have no positions, and other keys for files. */
+function refusal(found: readonly Problem[]): ShoalError {
+  const problems = found.map(({ message, path, code, key }) => ({
+    message: withStoredKeys(message),
+    ...(path !== undefined && { path: withStoredKeys(path) }),
+    ...(code !== undefined && { code }),
+    ...(key !== undefined && { key: withStoredKeys(key) }),
+  }));
+  return new ShoalError('config-invalid', problems.map(({ message }) => message).join('; '), { problems });
 }
 
 function withStoredKeys(message: string): string {

@@ -5,10 +5,10 @@ import {
   type JsonSchema,
   parseDuration,
   type SettingValues,
-  ShoalError,
 } from '@shoal/common';
 import type { BaseConfig, Section } from '../../base/config/base-config.js';
 import type { SecretSource } from '../../base/config/secret-file.js';
+import { settingError } from '../../base/config/setting-error.js';
 
 /** A bucket of S3-compatible storage. */
 export interface S3Settings {
@@ -80,13 +80,14 @@ export const backupDefaults: BackupFile = { every: '24h', keep: 14 };
 /** @throws ShoalError `invalid_input` for two destinations, or an interval below a minute */
 export function readBackupSettings({ every, ...rest }: BackupFile): BackupSettings {
   if (rest.folder !== undefined && rest.s3 !== undefined) {
-    throw new ShoalError('config-invalid', 'backup: expected either folder or s3, found both');
+    throw settingError('config-invalid', 'backup', 'expected either folder or s3, found both');
   }
   const everyMs = every === 'never' ? Number.POSITIVE_INFINITY : parseDuration(every);
   if (everyMs < 60_000) {
-    throw new ShoalError(
+    throw settingError(
       'controller-setting-too-small',
-      `backup.every: expected at least 1m, found ${every}`,
+      'backup.every',
+      `expected at least 1m, found ${every}`,
     );
   }
   return { ...rest, everyMs };
@@ -100,9 +101,10 @@ export function resolveFolder(values: SettingValues, dataDir: string): SettingVa
   const { folder } = values;
   if (folder === 'backups') return { ...values, folder: defaultFolder(dataDir) };
   if (folder === undefined || folder === '/var/backups/shoal') return values;
-  throw new ShoalError(
+  throw settingError(
     'setting-names-path',
-    'backup.folder: expected /var/backups/shoal, or backups for a folder in the data directory',
+    'backup.folder',
+    'expected /var/backups/shoal, or backups for a folder in the data directory',
     {
       hint: 'Only controller.yaml can name another folder.',
     },

@@ -193,7 +193,7 @@ t.test('bad requests get clear errors', async (t) => {
     error: {
       code: 'invalid_input',
       reason: 'input-invalid',
-      message: /^Invalid input for node.get: name: expected at most 200 characters/,
+      message: /^Invalid input: name: expected at most 200 characters/,
       problems: [{ path: '/name' }],
     },
   });

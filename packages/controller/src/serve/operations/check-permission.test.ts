@@ -8,7 +8,7 @@ t.test('an operation that declares nothing is refused to callers with a scope', 
   const row = { name: 'new.list', role: 'viewer' } as const;
   t.doesNotThrow(() => checkPermission(row, ann));
   t.throws(() => checkPermission(row, { ...ann, scope: { sites: ['berlin'] } }), {
-    message: 'Outside the scope of ann (location berlin): new.list concerns the whole cluster',
+    message: 'Outside the scope of ann (location berlin): this concerns the whole cluster',
   });
 });
 

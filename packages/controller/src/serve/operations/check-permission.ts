@@ -20,18 +20,17 @@ export function checkPermission(row: Row, actor: Actor): void {
   if (!hasRole(role, row.role)) {
     throw new ShoalError(
       'role-insufficient',
-      `${row.name} requires the role ${row.role}; ${name} has the role ${role}`,
+      `This requires the role ${row.role}; ${name} has the role ${role}`,
     );
   }
   const rule = scopeRuleOf(row);
   if (rule === 'personal' && credential !== undefined && credential.kind !== 'session') {
     const used = credential.kind === 'token' ? 'An API token' : 'admin-credentials.json';
-    throw new ShoalError('people-only', `${row.name} is about a person's own account. ${used} has none`, {
+    throw new ShoalError('people-only', `This is about a person's own account. ${used} has none`, {
       hint: 'Log in as a user: shoal login',
     });
   }
-  if (rule === 'refused' && scope !== undefined)
-    throw outsideScope(actor, `${row.name} concerns the whole cluster`);
+  if (rule === 'refused' && scope !== undefined) throw outsideScope(actor, 'this concerns the whole cluster');
   if (rule === 'sites' && scope?.services !== undefined)
-    throw outsideScope(actor, `${row.name} concerns whole hosts`);
+    throw outsideScope(actor, 'this concerns whole hosts');
 }

@@ -53,20 +53,12 @@ t.test('invalid input is reported with its path, what was found and what was exp
   const { dispatcher, parts } = createFixture();
   const refused = async (name: string, input: unknown, message: string) =>
     t.rejects(dispatcher.call(name, input, actor('admin'), signal), { code: 'invalid_input', message }, name);
-  const wrong = 'Invalid input for';
-  await refused(
-    'token.create',
-    { uses: 0 },
-    `${wrong} token.create: uses: expected a number >= 1, found number 0`,
-  );
-  await refused(
-    'token.create',
-    { uses: '3' },
-    `${wrong} token.create: uses: expected an integer, found string "3"`,
-  );
-  await refused('token.create', { use: 3 }, `${wrong} token.create: unknown key "use"; did you mean "uses"?`);
-  await refused('node.get', {}, `${wrong} node.get: missing key "name"`);
-  await refused('status.get', [], `${wrong} status.get: expected a mapping, found an empty list`);
+  const wrong = 'Invalid input:';
+  await refused('token.create', { uses: 0 }, `${wrong} uses: expected a number >= 1, found number 0`);
+  await refused('token.create', { uses: '3' }, `${wrong} uses: expected an integer, found string "3"`);
+  await refused('token.create', { use: 3 }, `${wrong} unknown key "use"; did you mean "uses"?`);
+  await refused('node.get', {}, `${wrong} missing key "name"`);
+  await refused('status.get', [], `${wrong} expected a mapping, found an empty list`);
   await refused('token.create', { ttl: '31d' }, 'ttl: expected 1m to 30d, found 31d');
   await refused('log.search', { since: 5, until: 4 }, 'The period ends before it begins');
   const error: unknown = await dispatcher
@@ -139,7 +131,7 @@ t.test('changes are recorded with their outcome and without secrets', async (t) 
   await t.rejects(dispatcher.call('node.remove', { name: 'web1' }, actor('admin'), signal));
   await t.rejects(dispatcher.call('node.remove', { name: 'web1' }, actor('operator'), signal));
   t.same(await outcomes(fixture), [
-    'node.remove permission_denied: node.remove requires the role admin; anna has the role operator',
+    'node.remove permission_denied: This requires the role admin; anna has the role operator',
     'node.remove failed_precondition: the node is needed',
     'token.create ok',
   ]);

@@ -24,5 +24,5 @@ export function validateInput(row: AnyOperation, input: unknown): void {
   if (found.length === 0) return;
   const problems = found.slice(0, mostProblems).map(({ position: _, ...problem }): Problem => problem);
   const words = problems.map(({ message }) => message).join('; ');
-  throw new ShoalError('input-invalid', `Invalid input for ${row.name}: ${words}`, { problems });
+  throw new ShoalError('input-invalid', `Invalid input: ${words}`, { problems });
 }

@@ -141,7 +141,7 @@ export const fieldNumbers: FieldNumbers = {
   'BlueprintsRemoveRequest': 'name',
   'Canary': 'since services',
   'CanaryTraffic': 'service canary others',
-  'Certificate': 'name source hosts version issuer not_after days chain warning updated_at updated_by used_by nodes acme',
+  'Certificate': 'name source hosts version issuer not_after days chain warning updated_at updated_by used_by nodes acme can_restore',
   'Certificate.Source': 'imported acme cluster',
   'CertificateDetails': 'subject issuer serial fingerprint key_type not_before not_after',
   'CertificateNode': 'node state not_after problem',

@@ -31,11 +31,17 @@ export function unreadable({ file }: Source, problem: string, hint?: string): Sh
 
 /** The error for content that can't be decrypted. */
 export function notDecrypted({ file, password }: Source): ShoalError {
-  return password === undefined
-    ? new ShoalError('certificate-password-needed', `${file} is encrypted, and no password was given`, {
-        hint: 'Give its password. In a script: --password-file FILE, or --password-file - for standard input.',
-      })
-    : new ShoalError('certificate-password-wrong', `The password for ${file} is wrong`, {
-        hint: 'Use the password that was set when the file was exported. All files must have the same one.',
-      });
+  const [reason, message, hint] =
+    password === undefined
+      ? ([
+          'certificate-password-needed',
+          `${file} is encrypted, and no password was given`,
+          'Give its password (--password-file FILE, or - for standard input).',
+        ] as const)
+      : ([
+          'certificate-password-wrong',
+          `The password for ${file} is wrong`,
+          'Use the password that was set when the file was exported. All files must have the same one.',
+        ] as const);
+  return new ShoalError(reason, message, { hint, problems: [{ path: '/password', message }] });
 }

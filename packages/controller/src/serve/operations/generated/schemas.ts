@@ -564,7 +564,7 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
         type: 'string',
         enum: ['database', 'directories', 'volumes'],
         description:
-          '`database`: data that its nodes share; `directories`: those of an application; `volumes`: those of a container.',
+          '`database`: data that its nodes share; `directories`: shared folders, or those of an application; `volumes`: those of a container.',
       },
       state: {
         type: 'string',
@@ -3924,6 +3924,10 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
       acme: {
         anyOf: [{ $ref: '#/components/schemas/Acme' }, { type: 'null' }],
         description: 'Null unless it is ordered by ACME.',
+      },
+      canRestore: {
+        type: 'boolean',
+        description: "Only from `certificate.get`: it has a previous version that hasn't expired.",
       },
     },
     required: [
