@@ -62,7 +62,7 @@ t.test('mistakes are reported with their position, and without secret addresses'
     ],
     [
       '{email: ops@a.example, smtp: "m:25", password: hunter2}',
-      'controller.yaml:3:44: unknown key "password" in alerts.receivers[0]; expected one of webhook, webhookFile, format, alertmanager, tokenFile, email, smtp, from, helo, user, passwordFile, severity',
+      'controller.yaml:3:44: unknown key "password" in alerts.receivers[0]; expected one of name, webhook, webhookFile, format, alertmanager, tokenFile, email, smtp, from, helo, user, passwordFile, severity',
     ],
   ];
   for (const [yaml, expected] of table) t.equal(await receiversOf(t, yaml), expected, yaml);
