@@ -17,6 +17,18 @@ const severity: SettingField = {
     ['critical', 'Only problems'],
   ],
 };
+const format: SettingField = {
+  path: 'format',
+  label: 'Format',
+  options: [
+    ['', 'Recognize it by the address'],
+    ['json', 'Slack, Mattermost or your own program'],
+    ['teams', 'Microsoft Teams'],
+    ['google-chat', 'Google Chat'],
+    ['discord', 'Discord'],
+    ['pagerduty', 'PagerDuty'],
+  ],
+};
 const login: readonly SettingField[] = [
   { path: 'user', label: 'User', hint: 'Optional.' },
   { path: 'password', label: 'Password', kind: 'secret' },
@@ -38,6 +50,7 @@ const kinds: Readonly<
       },
       { path: 'name', label: 'Name', hint: 'Optional. It tells webhooks on the same host apart.' },
       token,
+      format,
       severity,
     ],
   },

@@ -1,6 +1,5 @@
-import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { createServer, type Socket } from 'node:net';
 import { join } from 'node:path';
 import { type AuditEntry, CertificateAuthority } from '@shoal/common';
@@ -11,8 +10,8 @@ import t, { type Test } from 'tap';
 import type { SyslogSettings } from '../../../base/config/syslog-settings.js';
 import { auditWrite } from '../audit.js';
 import { change, openLog, refusal, type TestLog } from '../chain.test.support.js';
+import { startRsyslog } from './rsyslog.test.support.js';
 
-const program = '/usr/sbin/rsyslogd';
 const skip = needs('rsyslog');
 const host = `${await ownNetwork('127.68')}.1`;
 const authority = await CertificateAuthority.create({ clusterName: 'logs', now: Date.now() });
@@ -38,26 +37,6 @@ const inputs = {
     ${tcpInput}`,
 };
 
-/** Starts an rsyslogd that writes the fields it parsed to `received`. Returns the function that kills it. */
-function rsyslog(t: Test, input: string): () => Promise<unknown> {
-  const fields = '%protocol-version% %syslogfacility% %syslogseverity% %timereported:::date-rfc3339% %msgid%';
-  writeFileSync(
-    file('conf'),
-    `global(processInternalMessages="on" net.enableDNS="off" localHostname="logs")
-    ${input}
-    template(name="fields" type="string" string="${fields} %msg%\\n")
-    if $app-name == "shoal" then action(type="omfile" file="${file('received')}" template="fields")\n`,
-  );
-  const child = spawn(program, ['-n', '-iNONE', '-f', file('conf')], { stdio: 'ignore' });
-  const ended = once(child, 'exit');
-  const kill = () => {
-    child.kill('SIGKILL');
-    return ended;
-  };
-  t.teardown(kill);
-  return kill;
-}
-
 const lines = () =>
   existsSync(file('received')) ? readFileSync(file('received'), 'utf8').split('\n').slice(0, -1) : [];
 const received = (): AuditEntry[] => lines().map((line) => JSON.parse(line.slice(line.indexOf('{'))));
@@ -78,7 +57,7 @@ function forward(t: Test, audit: TestLog, syslog: SyslogSettings) {
 for (const [protocol, input] of Object.entries(inputs)) {
   t.test(`rsyslog gets every entry over ${protocol}, across an outage and a restart`, { skip }, async (t) => {
     const settings = { url: `${protocol}://${host}:5514`, ...(protocol === 'tls' ? tls : {}) };
-    const kill = rsyslog(t, input);
+    const kill = startRsyslog(t, directory, input);
     const audit = await openLog();
     await audit.log.record(change(1, { input: { reason: '理由\n<0>1 \u001b[2J\u009b\0' } }));
     const first = forward(t, audit, settings);
@@ -94,7 +73,7 @@ for (const [protocol, input] of Object.entries(inputs)) {
     await first.keeper.stop();
     const second = forward(t, await openLog(audit.plain), settings);
     await second.failure();
-    rsyslog(t, input);
+    startRsyslog(t, directory, input);
     await second.sent(length + 3);
     t.equal(received().filter(({ sequence }) => sequence === 1).length, 1);
     t.match(
@@ -106,7 +85,7 @@ for (const [protocol, input] of Object.entries(inputs)) {
 }
 
 t.test('nothing is sent to a server that is not trusted', { skip }, async (t) => {
-  rsyslog(t, inputs.tls);
+  startRsyslog(t, directory, inputs.tls);
   const audit = await openLog();
   await audit.log.record(change(1));
   const url = `tls://${host}:5514`;
