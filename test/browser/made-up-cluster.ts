@@ -100,6 +100,7 @@ export function withNodes(nodes: readonly NodeView[], trouble: Trouble = 'none')
       truncated: false,
     }),
     'service.list': () => ({ services: [] }),
+    'alert.list-incidents': () => ({ incidents: [] }),
     'topology.get': () => ({ vertices: [], edges: [], faults: [] }),
     'traffic.query': (input) => trafficView(input, {}),
     'event.list': () => ({ events: [], truncated: false }),

@@ -1,8 +1,10 @@
 import type { ShutdownStack } from '@shoal/common';
+import type { ResolvedScope } from './base/callers/resolved-scope.js';
 import { filterForViewers } from './changes/viewer-filter.js';
 import { type AllOperationDeps, type FeatureModules, features, operations } from './features.js';
 import { LiveTraffic } from './fleet/nodes/live-traffic.js';
 import type { LeaderContext } from './leader-context.js';
+import { type Causes, noCauses } from './observe/causes/causes.js';
 import { CanaryComparison } from './observe/watch/canary-traffic.js';
 import type { ProcessModules } from './process-modules.js';
 import { ContainedFailures } from './records/feature/contained-failures.js';
@@ -28,9 +30,10 @@ export interface LeaderApi extends Pick<OpenFeatures<unknown>, 'addRoutes' | 'se
 /** All parts of a leader. */
 export type LeaderModules = FeatureModules & Views;
 
-interface Views extends Pick<CoreOperationDeps, 'services' | 'canary' | 'liveTraffic' | 'listControllers'> {
+interface Views extends Pick<CoreOperationDeps, 'services' | 'topology' | 'canary' | 'liveTraffic' | 'listControllers'> {
   readonly status: ClusterStatus;
-  readonly topology: ClusterTopology;
+  /** None if the search for them fails, which the status reports. */
+  readonly knownCauses: (scope?: ResolvedScope) => Promise<Causes>;
 }
 
 /** Opens the features, and the operations and metrics on them. */
@@ -45,7 +48,7 @@ export async function openFeatures(
       alertCodes: features.alertCodes,
       conditions: () => opened.conditions(),
       statusNotices: () => parts.status.noticesForAlerts(),
-      causes: () => parts.topology.causes(),
+      causes: () => parts.knownCauses(),
       operations: () => dispatcher,
     },
     stops,
@@ -76,18 +79,21 @@ function createViews(
       ? soleController(takeover.view(), config.name, startedAt)
       : listControllers({ roster, etcdHealth: () => etcdHealth?.() });
   const topology = new ClusterTopology(parts);
-  const causes = topology.causes.bind(topology);
+  const failures = new ContainedFailures(parts.logger);
+  const knownCauses = async (scope?: ResolvedScope) =>
+    (await failures.attempt('the causes of problems', () => topology.causes(scope)))?.value ?? noCauses;
   return {
     topology,
+    knownCauses,
     status: new ClusterStatus({
       ...parts,
       notices,
-      causes,
-      failures: new ContainedFailures(parts.logger),
+      causes: (scope) => topology.causes(scope),
+      failures,
       listControllers: list,
       hosts: () => hostConditions(parts),
     }),
-    services: new Services({ ...parts, causes }),
+    services: new Services({ ...parts, causes: knownCauses }),
     canary: new CanaryComparison(parts),
     liveTraffic: new LiveTraffic(nodes, now),
     listControllers: list,

@@ -15,7 +15,7 @@ import { withoutFailureDrains } from '../../fleet/nodes/failure-drains.js';
 import type { Nodes } from '../../fleet/nodes/nodes.js';
 import type { Rollouts } from '../../fleet/rollout/rollouts.js';
 import type { AlertCodes, Condition, Incident } from '../../records/feature/condition.js';
-import { type Causes, type Fault, noCauses } from '../causes/causes.js';
+import type { Causes, Fault } from '../causes/causes.js';
 import type { RecentTraffic, StatStorage, TrafficStorage } from '../telemetry/storage.js';
 import type { Watcher } from '../watch/watcher.js';
 import { alertNotice, sentNotice } from './alert-notice.js';
@@ -69,6 +69,7 @@ export interface AlertsDeps {
   readonly traffic: Pick<TrafficStorage, 'recent' | 'recentErrors' | 'recentLinkErrors' | 'query'>;
   readonly stats: Pick<StatStorage, 'latest'>;
   readonly nodes: Pick<Nodes, 'views' | 'showFailing'>;
+  /** Without causes, each symptom is sent by itself. */
   readonly causes: () => Promise<Causes>;
   /** Looks up what happened around the beginning of an incident. */
   readonly findEvidence: (incident: Incident, since: number) => Promise<Evidence>;
@@ -284,12 +285,8 @@ export class Alerts {
     }
   }
 
-  /** If the search for causes fails, each symptom is sent by itself. */
   async #findFaults(): Promise<readonly Fault[]> {
-    const { faults, failing } = await this.#deps.causes().catch((thrown: unknown) => {
-      this.#deps.logger.warn({ err: thrown }, 'causes not found');
-      return noCauses;
-    });
+    const { faults, failing } = await this.#deps.causes();
     this.#deps.nodes.showFailing(failing);
     // A release that was rolled back stays a fault for days.
     this.#hasFaults = faults.some(({ notice, visitors }) => notice.severity === 'critical' || visitors);
