@@ -37,13 +37,9 @@ function User({ entry }: { entry: AuditEntry }): JSX.Element {
 }
 
 const columns: readonly Column<AuditEntry>[] = [
-  {
-    heading: 'Operation',
-    kind: 'name',
-    cell: ({ operation }) => <code class="cell-together">{escapeInvisible(operation)}</code>,
-  },
+  { heading: 'Operation', kind: 'name', cell: ({ operation }) => <code>{escapeInvisible(operation)}</code> },
   { heading: 'Result', kind: 'status', cell: (entry) => <Badge shown={resultLook(entry)} /> },
-  { heading: 'Time', cell: ({ at }) => absoluteTime(at) },
+  { heading: 'Time', class: 'cell-together', cell: ({ at }) => absoluteTime(at) },
   { heading: 'User', class: 'audit-text audit-user', cell: (entry) => <User entry={entry} /> },
   { heading: 'From', cell: ({ address, door }) => address ?? door },
   { heading: 'Input', class: 'audit-text', cell: (entry) => escapeInvisible(inputSummary(entry)) || '–' },
