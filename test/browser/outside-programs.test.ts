@@ -29,7 +29,7 @@ else {
       ['Alertmanager gets an alert, behind a password', alertmanager],
       ['Postfix gets an e-mail', email],
       ['a backup reaches a bucket of SeaweedFS, after a wrong key was reported', bucket],
-      ['an image is deployed from a registry, and again when its tag has moved', image],
+      ['an image is deployed from a registry, follows its tag, and spares a newer release', image],
       ['the audit log shows what waits for rsyslog, which then gets the changes', audit],
     ],
     logInFirst,
@@ -59,7 +59,7 @@ async function sendTest(page: Page, receivers: number): Promise<void> {
 async function webhooks(t: Test, { page, cluster }: Story): Promise<void> {
   const server = await startWebServer(root);
   const formats = {
-    'Slack, Mattermost or your own program': { text: /test/i, alerts: [{ status: 'active' }] },
+    'Slack, Mattermost or JSON': { text: /test/i, alerts: [{ status: 'active' }] },
     'Microsoft Teams': { type: 'message', attachments: [{ content: { type: 'AdaptiveCard' } }] },
     'Google Chat': { text: /test/i, alerts: undefined },
     Discord: { content: /test/i, allowed_mentions: { parse: [] } },
@@ -123,9 +123,8 @@ async function image(t: Test, story: Story): Promise<void> {
   await registry.push('box:1', { content: 'first' });
   const params = `{ image: "${registry.host}/box:1", registry: { insecure: true } }`;
   // Containers need the lab. Without instances, the deploy ends with the image that nodes would get.
-  await rollOut(story, {
-    spec: `cluster: harbor\nrollout: { watch: 0s }\nservices: { box: { blueprint: container, count: 0, params: ${params} } }`,
-  });
+  const spec = `cluster: harbor\nrollout: { watch: 0s }\nservices: { box: { blueprint: container, count: 0, params: ${params} } }`;
+  await rollOut(story, { spec });
   for (const revision of [2, 3]) {
     const digest = await registry.push('box:2', { content: `for revision ${revision}` });
     await page.goto(`${cluster.url}/services/box`);
@@ -136,6 +135,15 @@ async function image(t: Test, story: Story): Promise<void> {
     const diff = await context.request.get(`${cluster.url}/api/v1/revision/diff`);
     t.match(JSON.stringify(((await diff.json()) as RevisionDiff).changes), digest);
   }
+  await page.getByRole('banner').getByRole('link', { name: 'Services', exact: true }).click();
+  await page.getByRole('link', { name: 'box', exact: true }).first().click();
+  await button(page, 'Deploy…').click();
+  await page.getByRole('dialog').getByLabel('Image').fill(`${registry.host}/box:1`);
+  await registry.push('box:3', { content: 'from elsewhere' });
+  await rollOut(story, { spec: spec.replace('/box:1', '/box:3') });
+  await button(page, /^Deploy$/).click();
+  await page.getByText('Revision 4 has changed box meanwhile').waitFor();
+  await save(page, 'Show the current state');
 }
 
 async function audit(t: Test, { page, context, cluster }: Story): Promise<void> {

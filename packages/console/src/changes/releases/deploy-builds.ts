@@ -8,6 +8,7 @@ interface DeployOptions {
   readonly reason: string;
   readonly pastMigrations: boolean;
   readonly strategy?: RolloutStrategy;
+  readonly unchangedSince?: number;
 }
 
 /** Commits one revision with these builds. `isRenewal`: the only build is the image that the spec names already. */

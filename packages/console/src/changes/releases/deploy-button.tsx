@@ -4,6 +4,7 @@ import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import type { Query } from '../../data/lib/use-query.js';
 import { useRights } from '../../data/state/session.js';
+import { useBaseRevision } from '../../data/state/use-base-revision.js';
 import { SelectField } from '../../ui/select-field.js';
 import { StrategyChoice } from '../../ui/strategy-field.js';
 import { type BuildKind, buildKindOf, imageOf, otherDeployable, releasedWith } from './builds.js';
@@ -43,6 +44,7 @@ interface DialogProps {
 
 function DeployDialog({ service, kind, spec, onClose }: DialogProps): JSX.Element {
   const [strategy, setStrategy] = useState<RolloutStrategy>();
+  const base = useBaseRevision();
   const [partner, setPartner] = useState('');
   const partners = otherDeployable(spec, service, useRights().scope);
   const isTogether = partners.includes(partner);
@@ -59,7 +61,7 @@ function DeployDialog({ service, kind, spec, onClose }: DialogProps): JSX.Elemen
           deployBuilds(
             other.build === undefined ? [build] : [build, other.build],
             build.value === imageOf(spec.services[service]),
-            { reason, pastMigrations, ...(strategy && { strategy }) },
+            { reason, pastMigrations, ...base, ...(strategy && { strategy }) },
           );
   return (
     <ReleaseDialog title={`Deploy ${service}`} action="Deploy" commit={commit} onClose={onClose}>

@@ -22,7 +22,7 @@ const format: SettingField = {
   label: 'Format',
   options: [
     ['', 'Recognize it by the address'],
-    ['json', 'Slack, Mattermost or your own program'],
+    ['json', 'Slack, Mattermost or JSON'],
     ['teams', 'Microsoft Teams'],
     ['google-chat', 'Google Chat'],
     ['discord', 'Discord'],
