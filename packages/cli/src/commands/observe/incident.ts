@@ -6,7 +6,7 @@ import { lasting, localTime, type Palette, printable } from '../../terminal/outp
 
 function stateText({ startedAt, endedAt, severity, isSilenced }: IncidentView, paint: Palette): string {
   if (endedAt !== null) return `ended after ${lengthOfTime(endedAt - startedAt)}`;
-  const text = `open for ${lasting(startedAt)}${isSilenced ? ', silenced' : ''}`;
+  const text = `open ${lasting(startedAt)}${isSilenced ? ', silenced' : ''}`;
   return severity === 'critical' ? paint.bad(text) : paint.warn(text);
 }
 

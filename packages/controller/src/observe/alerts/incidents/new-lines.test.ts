@@ -25,6 +25,7 @@ t.test('receivers get a line without credentials and addresses of people', async
     'cannot reach postgres://shop:hunter2@db.internal/shop': 'cannot reach postgres://…/shop',
     'GET /reset?code=abc failed': 'GET /reset?… failed',
     'denied, {"Authorization": "Basic YTpi"}': 'denied, {"Authorization":…',
+    "KeyError: 'price'": "KeyError: 'price'",
     'unknown 4f1c2b7e9a0d4c3b8e6f5a1d': 'unknown …',
     'connect 10.0.0.1:5432: ConnectionRefusedError': 'connect 10.0.0.1:5432: ConnectionRefusedError',
   };
