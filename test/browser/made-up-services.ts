@@ -34,6 +34,7 @@ function shop(trouble: Trouble): ServiceView {
       return {
         ...{ balancer: 'edge', balancerNode, address: `10.0.0.${index + 1}:8080`, node },
         ...{ state: isDown ? 'down' : 'up', connections: isDown ? 0 : 6 },
+        isFailing: traffic === failing,
         traffic: figures({ ...traffic, perSecond: traffic.perSecond / 2 }),
       };
     }),

@@ -30,7 +30,8 @@ export interface LeaderApi extends Pick<OpenFeatures<unknown>, 'addRoutes' | 'se
 /** All parts of a leader. */
 export type LeaderModules = FeatureModules & Views;
 
-interface Views extends Pick<CoreOperationDeps, 'services' | 'topology' | 'canary' | 'liveTraffic' | 'listControllers'> {
+interface Views
+  extends Pick<CoreOperationDeps, 'services' | 'topology' | 'canary' | 'liveTraffic' | 'listControllers'> {
   readonly status: ClusterStatus;
   /** None if the search for them fails, which the status reports. */
   readonly knownCauses: (scope?: ResolvedScope) => Promise<Causes>;

@@ -1,4 +1,5 @@
 import { noticeText } from '@shoal/common/notice-text';
+import { causesFirst } from '@shoal/common/words';
 import type { JSX } from 'preact';
 import { count, withFullStop } from '../data/lib/format.js';
 import { localText, sortNotices } from '../data/lib/notices.js';
@@ -13,7 +14,7 @@ import { NoticeText } from './notice-text.js';
  */
 export function Warnings(): JSX.Element | null {
   const status = useStore(cluster, (state) => state.status);
-  const notices = status === null ? [] : sortNotices(status.notices);
+  const notices = status === null ? [] : sortNotices(causesFirst(status));
   const [first] = notices;
   if (first === undefined) return null;
   const isBad = first.severity === 'critical';

@@ -122,6 +122,8 @@ export interface BackendView {
   /** The services of the spec that the load balancer reaches there. */
   readonly services?: readonly string[];
   readonly state: 'down' | 'draining' | 'unknown' | 'up';
+  /** The instance there causes a fault, even if it is `up`. Absent: no. */
+  readonly isFailing?: boolean;
   /** Open connections to it; null if unknown. */
   readonly connections: Integer | null;
   /** The last minute. */

@@ -12,7 +12,7 @@ import type { BackendGroup } from './group-backends.js';
 const state: Column<BackendGroup> = {
   heading: 'Status',
   kind: 'status',
-  cell: (group) => <BackendBadge state={group.state} />,
+  cell: (group) => <BackendBadge state={group.state} isFailing={group.isFailing} />,
 };
 
 const address: Column<BackendGroup> = {

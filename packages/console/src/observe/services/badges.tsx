@@ -53,6 +53,6 @@ export function MemberBadge({ member: { state, health } }: { member: ServiceMemb
   );
 }
 
-export function BackendBadge({ state }: { state: BackendView['state'] }): JSX.Element {
-  return <Badge shown={backendLooks[state]} />;
+export function BackendBadge({ state, isFailing }: Pick<BackendView, 'state' | 'isFailing'>): JSX.Element {
+  return <Badge shown={isFailing && state !== 'down' ? healthLooks.failing : backendLooks[state]} />;
 }

@@ -1,7 +1,6 @@
 import type { BackendView, TrafficFigures } from '@shoal/common';
 import { addStatuses, groupBy } from '@shoal/common/words';
 import { compareNames } from '../../data/lib/names.js';
-import { isFailing } from '../traffic/failing.js';
 
 /** A server behind a load balancer, as all nodes of that load balancer see it together. */
 export interface BackendGroup {
@@ -13,6 +12,7 @@ export interface BackendGroup {
   readonly services: readonly string[];
   /** The worst state that a node of the load balancer sees. */
   readonly state: BackendView['state'];
+  readonly isFailing: boolean;
   /** The load balancer's nodes that see this state. Empty if all do. */
   readonly seenBy: readonly string[];
   readonly connections: number | null;
@@ -32,7 +32,7 @@ export function groupBackends(backends: readonly BackendView[]): readonly Backen
     .sort(
       (a, b) =>
         rank(a) - rank(b) ||
-        Number(isFailing(b.traffic)) - Number(isFailing(a.traffic)) ||
+        Number(b.isFailing) - Number(a.isFailing) ||
         compareNames(a.balancer, b.balancer) ||
         compareNames(a.services.join(), b.services.join()) ||
         compareNames(a.address, b.address),
@@ -48,6 +48,7 @@ function groupOf(views: readonly BackendView[]): readonly BackendGroup[] {
     {
       balancer: worst.balancer,
       address: worst.address,
+      isFailing: views.some(({ isFailing }) => isFailing),
       node: worst.node,
       services: worst.services ?? [],
       state: worst.state,

@@ -82,11 +82,15 @@ export function serviceView(name: string, service: ServiceSpec, known: KnownServ
     ...(faults.length > 0 && { causes: faults.map(({ notice }) => notice) }),
     notices,
     nodes,
-    backends,
+    backends: backends.map((one) => (causesFault(one, known.causes) ? { ...one, isFailing: true } : one)),
     ...(reports.length === 0 ? {} : { reports }),
     ...(actions.length === 0 ? {} : { actions }),
     ...(blueprint?.charts === undefined ? {} : { charts: blueprint.charts }),
   };
+}
+
+function causesFault({ services, node }: FoundBackend, { failing }: Causes): boolean {
+  return failing.get(node ?? '')?.some((service) => services.includes(service)) ?? false;
 }
 
 /** Alerts say more about backends than a notice without them. */

@@ -110,12 +110,17 @@ t.test('a failing backend is the cause everywhere, and its end has the duration 
       { state: 'serving', health: 'failing', reason: '100 % of its requests fail' },
     ],
   });
+  const { backends } = await services.get('lb');
+  t.same(
+    backends.flatMap(({ node, isFailing }) => (isFailing ? node : [])),
+    ['n3'],
+  );
   t.same([...world.failing], [['n3', ['shop']]]);
   t.equal(world.sent.length, 1);
   t.match(world.sent[0], {
     code: 'errors-high',
     subject: { kind: 'service', name: 'shop' },
-    text: /^Service shop answers with errors on n3, since .* UTC\. Visitors get errors: 50 % of the requests to lb fail\. On n3: 100 % of its requests fail\. 2 min before: Revision 2 changed shop\. New in its log: KeyError for …$/,
+    text: /^Service shop answers with errors on n3, since .* UTC\. Visitors get errors: 50 % of the requests to shop.example fail\. On n3: 100 % of its requests fail\. 2 min before: Revision 2 changed shop\. New in its log: KeyError for …$/,
     actions: [
       { code: 'incident' },
       { command: 'shoal revision restore 1 --service shop' },
@@ -243,4 +248,14 @@ t.test('a full disk and a refused connection are named with the cause', async (t
   cluster.report('lb', 'n1', unhealthy);
   cluster.metrics = { 'disk./var.total_bytes': 100, 'disk./var.used_bytes': 100 };
   t.same(await lead(), [['On n1: timeout. The disk /var of n1 is 100 % full', 'shoal node show n1']]);
+});
+
+t.test("the errors of a small site don't vanish among the requests of a large one", async (t) => {
+  const { cluster } = await open(t);
+  await cluster.log('lb', 'n1', 2000, { backend: '10.0.0.2:8081' });
+  await cluster.log('lb', 'n1', 30, { backend: '10.0.0.2:8080' });
+  await cluster.log('lb', 'n1', 30, { backend: '10.0.0.3:8080', failed: true });
+  t.match((await cluster.topology.causes()).faults, [
+    { visitors: { text: 'Visitors get errors: 50 % of the requests to shop.example fail' } },
+  ]);
 });

@@ -26,6 +26,9 @@ export function maskedLine(line: string): string {
   return line
     .replace(/[^\s/@"'<(]+@[\w.-]+/g, '…')
     .replace(/\?\S+/g, '?…')
-    .replace(/((?:passw|secret|token|key|auth|cookie|session)(?!\w*(?:error|exception))\w*["']?\s*[=:]).*/i, '$1…')
+    .replace(
+      /((?:passw|secret|token|key|auth|cookie|session)(?!\w*(?:error|exception))\w*["']?\s*[=:]).*/i,
+      '$1…',
+    )
     .replace(/[\w+=-]{20,}/g, (word) => (/\d/.test(word) ? '…' : word));
 }

@@ -5560,6 +5560,10 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
         description: 'The services of the spec that the load balancer reaches there.',
       },
       state: { type: 'string', enum: ['down', 'draining', 'unknown', 'up'] },
+      isFailing: {
+        type: 'boolean',
+        description: 'The instance there causes a fault, even if it is `up`. Absent: no.',
+      },
       connections: {
         anyOf: [{ type: 'integer' }, { type: 'null' }],
         description: 'Open connections to it; null if unknown.',
