@@ -25,7 +25,7 @@ interface Target {
 }
 
 /** A backend, with the services of the spec that are behind its address. */
-export type FoundBackend = Required<BackendView>;
+export type FoundBackend = Required<Omit<BackendView, 'isFailing'>>;
 
 export interface BackendSources {
   readonly spec: Pick<Spec, 'services'>;

@@ -106,7 +106,7 @@ export const fieldNumbers: FieldNumbers = {
   'AuditStatus': 'sequence check syslog',
   'AuditStatus.Syslog': 'url pending error',
   'AuditVerifyRequest': 'head',
-  'Backend': 'balancer balancer_node address node services state connections traffic',
+  'Backend': 'balancer balancer_node address node services state connections traffic is_failing',
   'Backend.State': 'down draining unknown up',
   'Backup': 'cluster_id cluster_name created_at version revision nodes secrets records name bytes sha256',
   'BackupFile': 'name cluster_id created_at bytes',
