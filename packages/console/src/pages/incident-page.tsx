@@ -50,7 +50,7 @@ function factsOf({ startedAt, endedAt, visitors, reason, peak, service, nodes }:
     </ul>
   );
   const facts: Fact[] = [
-    ['Visitors', visitors !== undefined && withFullStop(visitors || 'No harm is known')],
+    ['Visitors', visitors !== undefined && withFullStop(visitors || 'No errors are seen')],
     ['Evidence', reason !== '' && withFullStop(visibleText(reason))],
     ['Where', where],
     ['Began', absoluteTime(startedAt)],

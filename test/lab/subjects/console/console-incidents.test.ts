@@ -275,11 +275,15 @@ t.test('pages, commands and webhook name one cause', { skip: needs('chromium'), 
     await isNamed(t, scene, 'primary', expected, () => host(node).powerCut());
   });
 
-  await step('a database that an operator has stopped while it is used', async (t) => {
-    const expected = { cause: /Database db is stopped/, service: 'db', details: [/Visitors/] };
+  await step('a service that an operator has stopped while it is used', async (t) => {
+    const expected = {
+      cause: /Service shop is stopped/,
+      service: 'shop',
+      details: [/can't use shop.example/],
+    };
     const control = (...args: string[]) => cluster.shoal(['service', ...args], { timeoutMs: 300_000 });
-    t.teardown(() => control('start', 'db'));
-    await isNamed(t, scene, 'stopped', expected, () => control('stop', 'db', '--yes'));
+    t.teardown(() => control('start', 'shop'));
+    await isNamed(t, scene, 'stopped', expected, () => control('stop', 'shop', '--yes'));
   });
 
   await step('a lost load balancer', async (t) => {

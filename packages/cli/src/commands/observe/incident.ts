@@ -24,7 +24,7 @@ function incidentText(incident: IncidentView, paint: Palette): string {
   const { id, startedAt, cause, reason, visitors, peak, changes, newLines, consequences, actions } = incident;
   const rows: readonly (readonly [string, readonly string[]])[] = [
     ['cause', [cause, reason]],
-    ['visitors', visitors === undefined ? [] : [visitors || 'No harm is known']],
+    ['visitors', visitors === undefined ? [] : [visitors || 'No errors are seen']],
     ['peak', [peak]],
     ['before', changes.map(({ at, text }) => `${localTime(at)}  ${text}`)],
     ['new in log', newLines.map(({ count, line }) => `${count}x ${line}`)],

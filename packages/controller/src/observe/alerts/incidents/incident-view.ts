@@ -57,7 +57,9 @@ export function incidentNotice(alert: IncidentAlert, lead: string, isBrief = fal
   const { what, reason, visitors } = incident;
   const sentences = () => {
     if (!isActive(alert)) return [peakText(isBrief ? { ...course.peak, visitors: 0 } : course.peak)];
-    return isBrief ? [reason] : [visitors, reason, ...evidenceSentences(alert, lead)];
+    // After a failover, the harm can be over before the first message.
+    const harm = visitors || peakText({ ...course.peak, own: 0 });
+    return isBrief ? [reason] : [harm, reason, ...evidenceSentences(alert, lead)];
   };
   const more = sentences().filter(Boolean).join('. ');
   const id = shortId(alert);
