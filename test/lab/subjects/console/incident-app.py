@@ -1,4 +1,4 @@
-"""An application that fails in the way that the file /srv/faults/NAME names. With DATABASE, each request reads from PostgreSQL."""
+"""An application that fails as the file /srv/faults/NAME says. With DATABASE, it reads from PostgreSQL."""
 
 import os
 import socket

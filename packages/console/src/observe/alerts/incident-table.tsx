@@ -24,13 +24,17 @@ export function IncidentBadge({
 
 const columns: readonly Column<IncidentView>[] = [
   { heading: 'Status', kind: 'status', cell: (incident) => <IncidentBadge incident={incident} /> },
-  { heading: 'Cause', kind: 'text', cell: ({ id, cause }) => <Link to={`/incidents/${id}`}>{cause}</Link> },
+  { heading: 'Cause', kind: 'name', cell: ({ id, cause }) => <Link to={`/incidents/${id}`}>{cause}</Link> },
   { heading: 'Began', cell: ({ startedAt }) => <Time at={startedAt} /> },
   {
     heading: 'Lasted',
     cell: ({ startedAt, endedAt }) => (endedAt === null ? '–' : duration(endedAt - startedAt)),
   },
-  { heading: 'Visitors', kind: 'text', cell: ({ visitors }) => visitors || '–' },
+  {
+    heading: 'Impact',
+    kind: 'text',
+    cell: ({ endedAt, visitors, peak }) => (endedAt === null && visitors) || peak || '–',
+  },
 ];
 
 /** Incidents, with links to their pages. */

@@ -101,7 +101,8 @@ function faultOf(
   const affected = [...suffering].reverse();
   const entries = affected.filter(({ kind }) => kind === 'entry');
   const visitors = visitorImpact(entries, slowCauses.includes(draft.code), instances, snapshot);
-  const names = affected.map(({ name }) => name);
+  // What visitors get already names their sites.
+  const names = affected.filter(({ kind }) => kind !== 'entry' || !visitors).map(({ name }) => name);
   const effect = names.length > 0 && `It affects ${listed(names, named)}`;
   const more = [visitors?.text, reason, change, effect].filter(Boolean).join('. ');
   const notice = createNotice({
