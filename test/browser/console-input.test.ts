@@ -4,6 +4,7 @@ import { test } from 'tap';
 import { loadLogic } from './console-logic.js';
 
 interface Logic {
+  withoutFlags(hint: string): string;
   looksSecret(text: string): boolean;
   storedLines(original: string, text: string): { lines: unknown[]; isPartial: boolean };
   restoredText(original: string, lines: unknown[]): string;
@@ -13,6 +14,7 @@ interface Logic {
 }
 
 const logic = await loadLogic<Logic>([
+  'data/lib/field-mistakes',
   'data/drafts/secret-text',
   'data/drafts/stored-lines',
   'changes/forms/cleaning',
@@ -102,4 +104,16 @@ test('parameters are cleaned by what they hold', async (t) => {
     ['haproxy.extraConfig', 'Extra config', typed],
   ] as const)
     t.equal(logic.cleaningFor(schemaOf(place), label)(typed), expected, place);
+});
+
+test('a hint has no flags, except in a whole command', async (t) => {
+  const cases = {
+    'Agree to them (--agree-terms).': 'Agree to them.',
+    'Finish that rollout first, or use --force.': 'Finish that rollout first.',
+    'Only SSH and HTTPS are allowed. Give the login with --user and --token-file.':
+      'Only SSH and HTTPS are allowed.',
+    'Choose a node with --node.': '',
+    'It failed. Repair it with: shoal drift --repair': 'It failed. Repair it with: shoal drift --repair',
+  };
+  for (const [hint, shown] of Object.entries(cases)) t.equal(logic.withoutFlags(hint), shown);
 });

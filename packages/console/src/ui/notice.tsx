@@ -38,6 +38,7 @@ export function ErrorNotice({
 }): JSX.Element {
   const links = error.actions.filter(({ link }) => link !== null);
   const problems = error.problems.filter((problem) => !error.message.includes(problem.message));
+  const hint = withoutFlags(error.hint ?? '');
   return (
     <Notice tone="bad" urgent title={capitalized(error.message)}>
       {problems.length > 0 && (
@@ -47,7 +48,7 @@ export function ErrorNotice({
           ))}
         </ul>
       )}
-      {error.hint !== undefined && <p>{capitalized(withoutFlags(error.hint))}</p>}
+      {hint !== '' && <p>{capitalized(hint)}</p>}
       {links.length > 0 && (
         <p>
           {links.map(({ text, link }) => (

@@ -15,7 +15,20 @@ export function mistakeText({ message, code, key }: Problem): string {
   return text === undefined ? message : capitalized(text);
 }
 
-/** A hint without the command's flags, which it names in parentheses: `Agree to them (--agree-terms).` */
+/** Their flags are part of a whole command or setting, which a reader can use. */
+const programs = /\b(?:shoal|git|gpg|systemctl|etcd)\b/;
+
+/**
+ * A hint without the flags of the command that the console stands in for. It keeps what a sentence says besides, as in
+ * `Agree to them (--agree-terms).` and `Wait, or use --force.`, and leaves out other sentences about a flag. May be empty.
+ */
 export function withoutFlags(hint: string): string {
-  return hint.replaceAll(/ \(--[^)]*\)/g, '');
+  return hint
+    .replaceAll(/ \(--[^)]*\)|, or (?:use|add) --[\w-]+(?=\.)/g, '')
+    .split(/(?<=\.) |(?<=\n)/)
+    .filter((sentence) => programs.test(sentence) || !/ --[a-z]/.test(sentence))
+    .reduce(
+      (text, sentence) => (text === '' || text.endsWith('\n') ? text + sentence : `${text} ${sentence}`),
+      '',
+    );
 }

@@ -24,7 +24,15 @@ export function IncidentBadge({
 
 const columns: readonly Column<IncidentView>[] = [
   { heading: 'Status', kind: 'status', cell: (incident) => <IncidentBadge incident={incident} /> },
-  { heading: 'Cause', kind: 'name', cell: ({ id, cause }) => <Link to={`/incidents/${id}`}>{cause}</Link> },
+  {
+    heading: 'Cause',
+    kind: 'name',
+    cell: ({ id, cause }) => (
+      <span>
+        <Link to={`/incidents/${id}`}>{cause}</Link>
+      </span>
+    ),
+  },
   { heading: 'Began', cell: ({ startedAt }) => <Time at={startedAt} /> },
   {
     heading: 'Lasted',
