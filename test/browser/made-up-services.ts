@@ -19,10 +19,11 @@ function trafficOf(node: string, trouble: Trouble): MadeUpTraffic {
 function shop(trouble: Trouble): ServiceView {
   const nodes = gateways.map((node): ServiceMember => {
     const isOffline = trouble === 'backend' && node === 'gw-10';
+    const hasErrors = trafficOf(node, trouble) === failing;
     return {
       ...{ node, site: siteOf(node), state: isOffline ? 'offline' : 'serving' },
-      health: isOffline ? 'failing' : 'healthy',
-      reason: isOffline ? 'other nodes can’t reach the host' : '',
+      health: isOffline || hasErrors ? 'failing' : 'healthy',
+      reason: isOffline ? 'other nodes can’t reach the host' : hasErrors ? '20 % of its requests fail' : '',
       since: isOffline ? Date.now() - 9 * minute : null,
       traffic: figures(trafficOf(node, trouble)),
     };
@@ -42,7 +43,7 @@ function shop(trouble: Trouble): ServiceView {
   return {
     ...{ name: 'shop', blueprint: 'nginx@1.1.0', hasTraffic: true, nodes, backends },
     verdict: trouble === 'backend' ? 'failing' : 'healthy',
-    serving: { healthy: trouble === 'backend' ? 9 : 10 },
+    serving: trouble === 'backend' ? { healthy: 8, failing: 1 } : { healthy: 10 },
     members: trouble === 'backend' ? { serving: 9, offline: 1 } : { serving: 10 },
     traffic: figures({ perSecond: 305, errorRate: trouble === 'backend' ? 0.021 : 0.0004 }),
     notices: noticesOf(trouble).filter(({ subject }) => subject.name === 'shop'),

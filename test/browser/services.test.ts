@@ -18,7 +18,7 @@ test('a service has its nodes, backends, clients, routes and metrics', options, 
     .getByRole('link', { name: 'shop', exact: true })
     .first()
     .click();
-  await heading(page, /^shop problem/).waitFor();
+  await heading(page, /^shop failing/).waitFor();
   const members = table(page, 'Nodes of shop').getByRole('row');
   await members.nth(1).getByText('other nodes can’t reach the host.').waitFor();
   t.match(await members.nth(2).textContent(), /gw-3/, 'then the one with errors');
