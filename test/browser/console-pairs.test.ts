@@ -43,10 +43,12 @@ async function byInit(t: Test, { cluster }: Story, { id }: Recipe, name: string)
 const pair = (first: Recipe, second: Recipe): Part => [
   `then ${second.id}`,
   async (t, story) => {
-    const spec = await byConsole(story, second, 'two');
-    t.equal(await byInit(t, story, second, 'two'), spec, 'the console and init plan the same spec');
+    // A new service gets the newest upload for its name, and the application's would be no use to Keycloak.
+    const name = second.id === 'application' ? 'two-app' : 'two';
+    const spec = await byConsole(story, second, name);
+    t.equal(await byInit(t, story, second, name), spec, 'the console and init plan the same spec');
     const { services }: Spec = parse(spec);
-    const sites = ['one', 'two'].map((name) => ({ hosts: [`${name}.xn--bcher-kva.example`] }));
+    const sites = ['one', name].map((one) => ({ hosts: [`${one}.xn--bcher-kva.example`] }));
     t.match(services['one-lb']?.params, { listenPort: 80, tlsPort: 443, sites });
     // Two Keycloaks on a node can't share one.
     const areKeycloaks = first === second && first.id === 'identity-cluster';

@@ -80,7 +80,9 @@ export function runStory(
     await begin(story);
     for (const [name, part] of parts) {
       await t.test(name, (sub) => part(sub, story));
-      if (!t.passing()) return;
+      if (t.passing()) continue;
+      t.comment(await story.page.locator('body').innerText());
+      return;
     }
     t.same(watched.problems, [], 'the browser reports no problems');
   });
