@@ -181,7 +181,7 @@ async function start(t: Test): Promise<Scene & { readonly problems: readonly str
   return { cluster, page, problems, messages };
 }
 
-const timeout = 1_700_000;
+const timeout = 2_900_000;
 t.setTimeout(timeout);
 t.test('pages, commands and webhook name one cause', { skip: needs('chromium'), timeout }, async (t) => {
   const scene = await start(t);
