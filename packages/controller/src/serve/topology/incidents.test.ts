@@ -259,3 +259,13 @@ t.test("the errors of a small site don't vanish among the requests of a large on
     { visitors: { text: 'Visitors get errors: 50 % of the requests to shop.example fail' } },
   ]);
 });
+
+t.test('the errors that outlast an outage are not remembered as its cause', async (t) => {
+  const { cluster, alerts, pass } = await open(t);
+  cluster.report('shop', 'n2 n3', { stopped: true });
+  await pass(40, { n2: 50, n3: 50 });
+  cluster.report('shop', 'n2 n3', { stopped: false });
+  await pass(10, null);
+  await pass(120);
+  t.match(alerts.incidents(), { length: 1, 0: { cause: 'Service shop is stopped', endedAt: Number } });
+});

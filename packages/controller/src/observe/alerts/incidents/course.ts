@@ -13,15 +13,20 @@ export interface Evidence {
 /** An incident over time. */
 export interface Course {
   readonly last: Incident;
-  /** Its moment with most errors; of equal ones, the last. */
+  /** Its moment with most errors. */
   readonly worst: Incident;
   /** The highest shares, which need not be of one moment. */
   readonly peak: Incident['errorShares'];
   readonly evidence?: Evidence;
 }
 
-function harmOf({ errorShares: { own, visitors } }: Incident): number {
-  return own + visitors;
+/** After an outage, the figures blame the instances for a moment. So another cause must do more harm to count as worse. */
+function isAsBad(
+  { what, errorShares: now }: Incident,
+  { what: former, errorShares: worst }: Incident,
+): boolean {
+  if (now.visitors !== worst.visitors) return now.visitors > worst.visitors;
+  return (what === former || now.visitors === 0) && now.own >= worst.own;
 }
 
 /** The course after another measurement. */
@@ -33,7 +38,7 @@ export function nextCourse(before: Course | undefined, now: Incident | undefined
   return {
     ...before,
     last: now,
-    worst: harmOf(now) >= harmOf(worst) ? now : worst,
+    worst: isAsBad(now, worst) ? now : worst,
     peak: { own: Math.max(peak.own, own), visitors: Math.max(peak.visitors, visitors) },
   };
 }
