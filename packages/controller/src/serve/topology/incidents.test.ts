@@ -269,3 +269,10 @@ t.test('the errors that outlast an outage are not remembered as its cause', asyn
   await pass(120);
   t.match(alerts.incidents(), { length: 1, 0: { cause: 'Service shop is stopped', endedAt: Number } });
 });
+
+t.test('errors that pass no load balancer still count as harm', async (t) => {
+  const { cluster, alerts, pass } = await open(t);
+  await cluster.log('docs', 'n2', 50, { failed: true });
+  await pass(10, null);
+  t.match(alerts.incidents(), [{ service: 'docs', visitors: 'Clients get errors' }]);
+});

@@ -40,7 +40,8 @@ function incidentOf(fault: Fault, symptoms: readonly Condition[]): Incident {
     service,
     nodes,
     services: [...fault.services, ...fault.affectedServices],
-    visitors: visitors?.text ?? '',
+    // Clients can reach a service without a load balancer.
+    visitors: visitors?.text ?? (isHarmful ? 'Clients get errors' : ''),
     isHarmful,
     errorShares: { own: fault.errorShare ?? measured?.errorShare ?? 0, visitors: visitors?.errorShare ?? 0 },
     consequences: symptoms
