@@ -237,3 +237,9 @@ test(
   db: { blueprint: postgresql, nodes: [n4] }
 `,
 );
+
+test('a server at a loopback address is named with its node', async (cluster, t) => {
+  await cluster.log('shop', 'n2', 30, { backend: '127.0.0.1:9000' });
+  await cluster.log('shop', 'n3', 30, { backend: '127.0.0.1:9000', failed: true });
+  t.same(await cluster.causes(), ['Outside backend 127.0.0.1:9000 on n3 of shop answers with errors']);
+});

@@ -102,7 +102,9 @@ function finder(instances: Instances, { graph, nodes }: Snapshot): Finder {
       if (instance !== undefined && backend !== null) instance.seenBy ??= service;
       return instance && [server.vertex, instance];
     }
-    const address = plainText(backend ?? '', 100);
+    // A loopback address is another server on each node.
+    const isLocal = /^(?:127\.|localhost:|\[::1\])/.test(backend ?? '');
+    const address = `${plainText(backend ?? '', 100)}${isLocal ? ` on ${node}` : ''}`;
     const outside: Instance = {
       node: address,
       state: 'serving',
